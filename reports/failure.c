@@ -216,6 +216,25 @@ static void take_short(
     finish(&line, FAILURE_PART_PLAIN, context, take);
 }
 
+static void take_change(const struct report_change *change, void *context, failure_line *take)
+{
+    if (change->is_in_base) {
+        take_fact("base: ", "it has this finding too", context, take);
+    }
+    if (change->before != NULL) {
+        take_fact("the builds first differ here", ":", context, take);
+        take_fact("  base: ", change->before, context, take);
+        take_fact("  now:  ", change->after, context, take);
+    }
+    if (change->lines != NULL) {
+        take_fact(change->before != NULL ? "changed lines before that: "
+                                         : "changed lines that ran: ",
+                  change->lines,
+                  context,
+                  take);
+    }
+}
+
 void failure_id_lines(const struct report_violation *violation, void *context, failure_line *take)
 {
     struct line line = {0};
@@ -231,6 +250,9 @@ void failure_id_lines(const struct report_violation *violation, void *context, f
     }
     if (line.size > 0) {
         finish(&line, FAILURE_PART_PLAIN, context, take);
+    }
+    if (violation->change_or_null != NULL) {
+        take_change(violation->change_or_null, context, take);
     }
     if (violation->is_unconfirmed) {
         take_fact("unconfirmed: ",

@@ -318,6 +318,16 @@ static json_t *outline_json(const struct report_outline *outline, bool *ok)
     return builder.object;
 }
 
+static json_t *change_json(const struct report_change *change, bool *ok)
+{
+    const struct builder builder = builder_in(ok);
+    put_bool(&builder, "in_base", change->is_in_base);
+    put_optional(&builder, "base_event", change->before);
+    put_optional(&builder, "new_event", change->after);
+    put_optional(&builder, "lines", change->lines);
+    return builder.object;
+}
+
 static json_t *premises_json(const struct report_premises *premises, bool *ok)
 {
     const struct builder builder = builder_in(ok);
@@ -347,6 +357,9 @@ static json_t *details_json(const struct report_run *run, bool *ok)
         }
         put_optional(&builder, "run", violation->run_or_null);
         put_optional(&builder, "blame", report_blame_name(violation->blame));
+        if (violation->change_or_null != NULL) {
+            put(&builder, "change", change_json(violation->change_or_null, ok));
+        }
         put_optional(&builder, "chain_of", violation->chain_of_or_null);
         put_optional(&builder, "class", violation->class_or_null);
         put_optional(&builder, "settings", violation->settings_or_null);
@@ -488,6 +501,7 @@ static json_t *check_json(const struct report_run *run, bool *ok)
     if (scope->gap_count > 0) {
         put_texts(&builder, "gaps", scope->gaps, scope->gap_count);
     }
+    put_optional(&builder, "change", scope->change_or_null);
     put_optional(&builder, "covers", scope->covers_or_null);
     if (scope->never_ran != NULL) {
         put(&builder, "never_ran", sources_json(scope->never_ran, scope->never_ran_count, ok));

@@ -209,7 +209,13 @@ void report_pass_breaches(FILE *file, const struct report_run *run)
         } else if (is_in_state(condition, "not ensured")) {
             report_pass_line(file, "LIFTED", "%s, by your settings or records", condition->name);
         } else if (is_in_state(condition, "lifted")) {
-            report_pass_line(file, "LIFTED", "%s, by --without", condition->name);
+            const bool has_base =
+                run->scope_or_null != NULL && run->scope_or_null->change_or_null != NULL;
+            report_pass_line(file,
+                             "LIFTED",
+                             "%s, by --without%s",
+                             condition->name,
+                             has_base ? " or by the change" : "");
         }
     }
 }

@@ -387,6 +387,9 @@ void report_text_check(FILE *file, const struct report_run *run, struct report_v
     } else {
         print_failing(file, run, view.style);
     }
+    if (run->scope_or_null->change_or_null != NULL) {
+        report_pass_line(file, "change", "%s", run->scope_or_null->change_or_null);
+    }
     if (is_verbose) {
         report_pass_covers(file, run->scope_or_null);
         report_pass_tried(file, run->scope_or_null);

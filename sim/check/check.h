@@ -4,12 +4,15 @@
  *   stages/     runs probes, and lets the stages take turns
  *   plan/, trial_run/, keys/, checklist/, windows/, seeds/   the stages
  *   findings/   shrinks and saves what the runs found, and runs what was saved
+ *   base/       compares the build with an earlier one
  *   verdict/    assembles the result */
 #ifndef SIM_CHECK_CHECK_H
 #define SIM_CHECK_CHECK_H
 
 #include "sim/check/findings/saved_stage.h"
 #include "sim/check/stages/stage.h"
+
+struct comparison;
 
 /* Set the generator and zero the rest. */
 struct check {
@@ -19,6 +22,10 @@ struct check {
     struct saved saved;
     struct remedy_outcome *remedy_or_null; /* if this check only tries a changed setting */
     void *shrunk_or_null;                  /* see minimize_reserve */
+    struct comparison *comparison_or_null; /* with --base */
 };
+
+/* End the workers, and release what the stages have kept. */
+void check_close_search(struct check *check);
 
 #endif

@@ -1,6 +1,8 @@
 /* check: test the guarantee that a sink declares, on generated scenarios. */
 #include "sim/sweep/command.h"
 
+#include "sim/check/base/choice.h"
+#include "sim/check/base/comparison.h"
 #include "sim/check/each.h"
 #include "sim/check/findings/last_findings.h"
 #include "sim/check/findings/minimize.h"
@@ -31,6 +33,7 @@ struct caller {
     const struct options *options;
     struct sql_outcome *job_or_null;
     struct remedy_outcome *trial_or_null;
+    struct comparison *comparison_or_null;
 };
 
 static remedy_checker check_changed;
@@ -68,7 +71,7 @@ static enum status publish(struct check *check,
                : status_worse(status, status_worse(page, reports));
 }
 
-static void close_search(struct check *check)
+void check_close_search(struct check *check)
 {
     stages_close(&check->stages);
     saved_close(&check->saved);
@@ -85,7 +88,7 @@ run_check(struct check *check, struct baseline *baseline_or_null, const struct c
     if (status == STATUS_OK && !rehearsals_are_confirmed(&check->stages)) {
         unconfirmed_remove_rest(check->stages.unconfirmed_or_null);
         interrupt_forget_findings();
-        close_search(check);
+        check_close_search(check);
         memset(evidence, 0, sizeof *evidence);
         status = schedule_run(check, evidence);
     }
@@ -97,7 +100,7 @@ run_check(struct check *check, struct baseline *baseline_or_null, const struct c
         interrupt_forget_findings();
     }
     const struct failing_cell *cells = check->stages.failing_cells_or_null;
-    close_search(check);
+    check_close_search(check);
     return status == STATUS_OK ? publish(check, &result, cells, caller) : status;
 }
 
@@ -148,6 +151,16 @@ static enum status check_sink(struct generator *generator, const struct caller *
     if (status == STATUS_OK && session->options->baseline != NULL) {
         status = baseline_read(session, session->options->baseline, &baseline);
     }
+    check->comparison_or_null = caller->comparison_or_null;
+    if (status == STATUS_OK && check->comparison_or_null != NULL) {
+        comparison_run(check->comparison_or_null, generator);
+        if (!check->comparison_or_null->is_near) {
+            status = choice_report_idle(
+                session->options, generator->name, "only in code that this check does not use");
+            sql_job_keep_status(caller->job_or_null, status, "not affected");
+            return status;
+        }
+    }
     if (status == STATUS_OK && session->options->given[OPTION_TRACE] &&
         caller->trial_or_null == NULL) {
         status = seed_trace_print(check);
@@ -178,7 +191,15 @@ static enum status check_changed(const struct options *options, struct remedy_ou
 
 static enum status check_named(const struct options *options, struct sql_outcome *outcome_or_null)
 {
-    return check_for(&(struct caller){options, .job_or_null = outcome_or_null});
+    if (options->base == NULL) {
+        return check_for(&(struct caller){options, .job_or_null = outcome_or_null});
+    }
+    struct comparison comparison;
+    comparison_open(&comparison, options);
+    const enum status status = check_for(&(struct caller){
+        options, .job_or_null = outcome_or_null, .comparison_or_null = &comparison});
+    comparison_close(&comparison);
+    return status;
 }
 
 enum status command_check(const struct options *options)

@@ -2,6 +2,7 @@
 
 #include "reports/pass.h"
 #include "scenarios/read/contracts/type.h"
+#include "sim/check/base/ledger.h"
 #include "sim/hosted/engines/sql.h"
 #include "sim/os/files.h"
 #include "sim/os/interrupt.h"
@@ -154,6 +155,9 @@ static enum status check_sinks(const struct options *options, sql_checker *check
                 wall_milliseconds() + time_budget_ms_until(own.deadline_ms) / (storing - checked);
         }
         checked += sink->discards ? 0 : 1;
+        if (own.ledger_or_null != NULL) {
+            own.ledger_or_null->has_more_tables = checked < storing;
+        }
         const char *line = sink->discards
                                ? text_format(&texts, "skipped: %s stores nothing", sink->connector)
                                : check_sink(&texts, &own, check, sink, &status);
@@ -178,9 +182,9 @@ static enum status check_sinks(const struct options *options, sql_checker *check
 enum status sql_job_check(const struct options *options, sql_checker *check)
 {
     struct options own = *options;
-    if (options->coverage == NULL && options->service == NULL && options->upgrade_from == NULL &&
-        options->upgrade_classpath == NULL && !options->given[OPTION_TLS] &&
-        !options->given[OPTION_DEBUG_PORT]) {
+    if (options->coverage == NULL && options->base == NULL && options->service == NULL &&
+        options->upgrade_from == NULL && options->upgrade_classpath == NULL &&
+        !options->given[OPTION_TLS] && !options->given[OPTION_DEBUG_PORT]) {
         own.given[OPTION_NO_COVERAGE] = true;
         interrupt_bound();
         own.spares_or_null = spares_create();

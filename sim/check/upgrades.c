@@ -1,14 +1,21 @@
 #include "sim/check/upgrades.h"
 
 #include "reports/upgrade.h"
-#include "sim/hosted/exchange/sides.h"
+#include "scenarios/read/contracts/descriptor.h"
 #include "sim/os/interrupt.h"
 #include "sim/run/reproducer.h"
+#include "sim/sweep/plugin_pair.h"
 #include "sim/sweep/summary.h"
 
 #include <string.h>
 
 #define SEEDS_OF_SIDE 48u
+#define SEEDS_SHARE   4u /* of the default budget, at most */
+
+static bool is_upgrade(const struct session *session)
+{
+    return session->pair_or_null != NULL || sides_exist(session->hosted_or_null);
+}
 
 static uint64_t runs_with(const struct generator *generator, const char *subject)
 {
@@ -24,10 +31,14 @@ static uint64_t runs_with(const struct generator *generator, const char *subject
 const struct report_upgrade *upgrades_counts(const struct generator *generator)
 {
     struct session *session = generator->session;
-    if (!sides_exist(session->hosted_or_null)) {
+    if (!is_upgrade(session)) {
         return NULL;
     }
     struct report_upgrade *counts = text_memory(&session->texts, 1, sizeof(*counts));
+    if (session->pair_or_null != NULL) {
+        *counts = plugin_pair_counts(session->pair_or_null);
+        return counts;
+    }
     *counts = (struct report_upgrade){
         .upgraded = runs_with(generator, SIDES_UPGRADED),
         .at_savepoint = runs_with(generator, SIDES_SAVEPOINT),
@@ -47,53 +58,92 @@ void upgrades_require_state(struct generator *generator, struct report_run *run)
     if (counts == NULL || run->verdict != REPORT_HOLDS) {
         return;
     }
-    const char *doubt =
-        report_upgrade_doubt(counts, sides_must_stage(generator->session->hosted_or_null));
+    const struct hosted *hosted = generator->session->hosted_or_null;
+    const char *doubt = report_upgrade_doubt(counts, hosted != NULL && sides_must_stage(hosted));
     if (doubt != NULL) {
         summary_doubt(run, &generator->session->texts, doubt);
     }
 }
 
-static bool fails(struct hosted *hosted, struct reproducer *reproducer, enum sides_course course)
+void upgrades_set_course(struct session *session, enum sides_course course)
+{
+    if (session->pair_or_null != NULL) {
+        plugin_pair_set_course(session->pair_or_null, course);
+    } else {
+        sides_set_course(session->hosted_or_null, course);
+    }
+}
+
+/* Returns how the tape's run ends; RUN_END_FAILED if it takes its process with it. */
+static enum run_end replay(struct session *session,
+                           struct reproducer *reproducer,
+                           enum sides_course course,
+                           bool *fails)
 {
     const struct run_request request =
         reproducer_tape_request(&reproducer_scenario(reproducer)->tape);
-    sides_set_course(hosted, course);
-    const struct result *result = reproducer_run(reproducer, &request);
-    sides_set_course(hosted, SIDES_OLD_TO_NEW);
-    return result->finding_count > 0 || result->verdict == RUN_LIMIT;
+    int detail = 0;
+    upgrades_set_course(session, course);
+    const bool is_lost =
+        reproducer_run_guarded(reproducer, &request, session->options->hang_after, &detail) !=
+        REPRODUCER_DONE;
+    upgrades_set_course(session, SIDES_OLD_TO_NEW);
+    const struct result *result = reproducer_result(reproducer);
+    *fails = is_lost || result->finding_count > 0 || result->verdict == RUN_LIMIT;
+    return is_lost ? RUN_END_FAILED : (enum run_end)result->end;
 }
 
-/* One side makes other requests than both together, so the tape may pass only because its choices
- * then fall elsewhere. So other seeds of the same scenario must not show the cause either. */
-static bool has_cause(struct hosted *hosted,
+static bool shows_cause(struct reproducer *reproducer,
+                        struct run_request request,
+                        const char *id,
+                        nanos hang_after)
+{
+    int detail = 0;
+    request.keep_trace = true;
+    return reproducer_run_guarded(reproducer, &request, hang_after, &detail) == REPRODUCER_DONE &&
+           reproducer_result(reproducer)->finding_count > 0 &&
+           causes_get(reproducer_causes(reproducer, &request), id) != NULL;
+}
+
+bool upgrades_has_cause(struct reproducer *reproducer, const char *id, nanos hang_after)
+{
+    const struct scenario *scenario = reproducer_scenario(reproducer);
+    const uint32_t budget = engine_descriptor_of(scenario->config.job.sink)->seeds_default;
+    reproducer_keep_details(reproducer);
+    bool has = shows_cause(reproducer, reproducer_tape_request(&scenario->tape), id, hang_after);
+    for (uint64_t seed = 1;
+         seed <= SEEDS_OF_SIDE && seed <= budget / SEEDS_SHARE && !has && !interrupt_is_pending();
+         seed++) {
+        has = shows_cause(reproducer, reproducer_seed_request(scenario, seed), id, hang_after);
+    }
+    return has;
+}
+
+static bool has_cause(struct session *session,
                       struct reproducer *reproducer,
                       enum sides_course course,
                       const char *id)
 {
-    bool has = false;
-    sides_set_course(hosted, course);
-    for (uint64_t seed = 1; seed <= SEEDS_OF_SIDE && !has && !interrupt_is_pending(); seed++) {
-        const struct run_request request =
-            reproducer_seed_request(reproducer_scenario(reproducer), seed);
-        has = reproducer_run_for_causes(reproducer, &request)->finding_count > 0 &&
-              causes_get(reproducer_causes(reproducer, &request), id) != NULL;
-    }
-    sides_set_course(hosted, SIDES_OLD_TO_NEW);
+    upgrades_set_course(session, course);
+    const bool has = upgrades_has_cause(reproducer, id, session->options->hang_after);
+    upgrades_set_course(session, SIDES_OLD_TO_NEW);
     return has;
 }
 
 static enum report_blame
-blame(struct hosted *hosted, struct reproducer *reproducer, const char *id_or_null)
+blame(struct session *session, struct reproducer *reproducer, const char *id_or_null)
 {
-    const struct run_request request =
-        reproducer_tape_request(&reproducer_scenario(reproducer)->tape);
-    const bool is_loud = reproducer_run(reproducer, &request)->end == RUN_END_FAILED;
-    bool old_fails = !sides_have_changed(hosted) || fails(hosted, reproducer, SIDES_OLD_TO_OLD);
-    bool new_fails = fails(hosted, reproducer, SIDES_NEW_TO_NEW);
+    bool old_fails = true;
+    bool new_fails = true;
+    const bool is_loud =
+        replay(session, reproducer, SIDES_OLD_TO_NEW, &(bool){false}) == RUN_END_FAILED;
+    if (session->pair_or_null != NULL || sides_have_changed(session->hosted_or_null)) {
+        (void)replay(session, reproducer, SIDES_OLD_TO_OLD, &old_fails);
+    }
+    (void)replay(session, reproducer, SIDES_NEW_TO_NEW, &new_fails);
     if (!old_fails && !new_fails && id_or_null != NULL) {
-        new_fails = has_cause(hosted, reproducer, SIDES_NEW_TO_NEW, id_or_null);
-        old_fails = !new_fails && has_cause(hosted, reproducer, SIDES_OLD_TO_OLD, id_or_null);
+        new_fails = has_cause(session, reproducer, SIDES_NEW_TO_NEW, id_or_null);
+        old_fails = !new_fails && has_cause(session, reproducer, SIDES_OLD_TO_OLD, id_or_null);
     }
     if (old_fails) {
         return new_fails ? REPORT_BLAME_BOTH : REPORT_BLAME_OLD;
@@ -105,9 +155,8 @@ void upgrades_blame(struct generator *generator,
                     const struct scenario *scenario,
                     struct report_run *one)
 {
-    struct hosted *hosted = generator->session->hosted_or_null;
     struct reproducer *reproducer =
-        sides_exist(hosted) && one->violation_count > 0 && !interrupt_is_pending()
+        is_upgrade(generator->session) && one->violation_count > 0 && !interrupt_is_pending()
             ? reproducer_create(scenario)
             : NULL;
     if (reproducer == NULL) {
@@ -116,7 +165,7 @@ void upgrades_blame(struct generator *generator,
     struct text_pool *texts = &generator->session->texts;
     struct report_violation *violation = text_memory(texts, 1, sizeof(*violation));
     *violation = one->violations[0];
-    violation->blame = blame(hosted, reproducer, violation->cause_or_null);
+    violation->blame = blame(generator->session, reproducer, violation->cause_or_null);
     reproducer_destroy(reproducer);
     const char **note = text_memory(texts, 1, sizeof(*note));
     *note = report_blame_sentence(violation->blame);

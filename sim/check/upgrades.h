@@ -4,12 +4,21 @@
 
 #include "reports/records.h"
 #include "sim/check/generator/generator.h"
+#include "sim/hosted/exchange/sides.h"
+#include "sim/run/reproducer.h"
 
 /* What has crossed in the runs so far; NULL without an upgrade. */
 const struct report_upgrade *upgrades_counts(const struct generator *generator);
 
 /* After the sweep: there is no verdict if too little has crossed. */
 void upgrades_require_state(struct generator *generator, struct report_run *run);
+
+/* For the later runs of this process; there must be an upgrade. */
+void upgrades_set_course(struct session *session, enum sides_course course);
+
+/* Whether the build that the reproducer runs has a finding of a saved failure. It may make other requests than the
+ * build that failed, so that the tape's choices fall elsewhere. So other seeds of the same scenario are tried too. */
+bool upgrades_has_cause(struct reproducer *reproducer, const char *id, nanos hang_after);
 
 /* Replay the tape of a saved failure from old to old and from new to new, and add a note to the run's
  * violation that says whose it is. */

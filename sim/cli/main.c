@@ -1,5 +1,6 @@
 /* sinkproof: the command line. */
 #include "scenarios/read/services/catalogue.h"
+#include "sim/check/base/choice.h"
 #include "sim/check/subject.h"
 #include "sim/cli/help.h"
 #include "sim/hosted/engines/connect.h"
@@ -299,33 +300,61 @@ static bool asks_for_help(size_t count, const char **words)
     return false;
 }
 
-/* False if the command line names no worker. */
-static bool
-run_on_worker(const struct command *command, struct options *options, enum status *status)
+static const char *
+take_worker(const struct command *command, struct text_pool *texts, struct options *options)
 {
     const bool has_subject = command->run == command_check || command->run == command_timing;
     const bool has_one_file = command->run == command_shrink || command->run == command_explain;
     if (!has_subject && !has_one_file && command->run != command_replay) {
-        return false;
+        return NULL;
     }
-    struct text_pool texts = {0};
-    const char *problem = worker_flags_take(&texts, options, has_subject);
-    if (problem == NULL && has_one_file && options->argument_count > 1) {
-        problem = text_format(&texts,
-                              "\"%s\": one argument too many; wanted: %s",
-                              options->arguments[1],
-                              command->arguments);
-    }
-    const bool is_over = problem != NULL || options->worker_or_null != NULL;
-    if (problem != NULL) {
-        complain("%s: %s", command->name, problem);
-        *status = STATUS_USAGE;
-    } else if (is_over) {
+    const char *problem = worker_flags_take(texts, options, has_subject);
+    return problem == NULL && has_one_file && options->argument_count > 1
+               ? text_format(texts,
+                             "\"%s\": one argument too many; wanted: %s",
+                             options->arguments[1],
+                             command->arguments)
+               : problem;
+}
+
+/* Complete the parser's options for the kind of program that they name. Returns NULL, or what is wrong. */
+static const char *
+adjust(const struct command *command, struct text_pool *texts, struct options *options)
+{
+    const char *problem = take_worker(command, texts, options);
+    if (problem != NULL || options->worker_or_null != NULL) {
         hosted_adjust(options, options->arguments[0]);
-        *status = command->run(options);
+        return problem;
     }
-    text_pool_fini(&texts);
-    return is_over;
+    const bool may_have_subject = command->run == command_timing || command->run == command_explore;
+    const bool has_subject =
+        command->run == command_check || (may_have_subject && check_subject_is_named(options));
+    const char *sink = has_subject ? options->arguments[0] : options->sink;
+    enum option_id allowed[OPTION_COUNT];
+    options_of_command(command->name, allowed);
+    const char *misplaced = sql_is_file(sink) || connect_is_named(options, sink)
+                                ? NULL
+                                : sql_misplaced_flag(options, allowed);
+    if (misplaced != NULL) {
+        return text_format(
+            texts,
+            "--%s: allowed only if the sink%s is a SQL file or a connector's settings",
+            misplaced,
+            has_subject ? "" : ", which --sink names,");
+    }
+    /* Only these two commands report lines of the sink. */
+    options->given[OPTION_NO_COVERAGE] |=
+        command->run != command_check && command->run != command_replay;
+    hosted_adjust(options, sink);
+    problem = connect_adjust(texts, options, sink);
+    problem = problem != NULL ? problem : sql_adjust(texts, options, has_subject);
+    sink = has_subject ? options->arguments[0] : sink; /* now all its files */
+    return problem != NULL ? problem : fetched_jars_add(texts, options, sink);
+}
+
+static const char *adjust_check(struct text_pool *texts, struct options *options)
+{
+    return adjust(find_command("check"), texts, options);
 }
 
 /* A trial of a remedy repeats the runs of the check, so those must not depend on time or place. */
@@ -377,33 +406,12 @@ static enum status run_command(const struct command *command, const struct comma
                  options.stop_at);
         return STATUS_USAGE;
     }
-    enum status of_worker = STATUS_OK;
-    if (run_on_worker(command, &options, &of_worker)) {
-        return of_worker;
+    if (options.base != NULL) {
+        options.ledger_or_null = line->ledger_or_null;
+        return choice_run(&options, adjust_check);
     }
-    const bool may_have_subject = command->run == command_timing || command->run == command_explore;
-    const bool has_subject =
-        command->run == command_check || (may_have_subject && check_subject_is_named(&options));
-    const char *sink = has_subject ? options.arguments[0] : options.sink;
-    const char *misplaced = sql_is_file(sink) || connect_is_named(&options, sink)
-                                ? NULL
-                                : sql_misplaced_flag(&options, allowed);
-    if (misplaced != NULL) {
-        complain("%s: --%s: allowed only if the sink%s is a SQL file or a connector's settings",
-                 command->name,
-                 misplaced,
-                 has_subject ? "" : ", which --sink names,");
-        return STATUS_USAGE;
-    }
-    /* Only these two commands report lines of the sink. */
-    options.given[OPTION_NO_COVERAGE] |=
-        command->run != command_check && command->run != command_replay;
-    hosted_adjust(&options, sink);
     struct text_pool texts = {0};
-    const char *problem = connect_adjust(&texts, &options, sink);
-    problem = problem != NULL ? problem : sql_adjust(&texts, &options, has_subject);
-    sink = has_subject ? options.arguments[0] : sink; /* now all its files */
-    problem = problem != NULL ? problem : fetched_jars_add(&texts, &options, sink);
+    const char *problem = adjust(command, &texts, &options);
     if (problem != NULL) {
         complain("%s: %s", command->name, problem);
     }

@@ -1,6 +1,7 @@
 #include "sim/project/checks.h"
 
 #include "scenarios/read/project/config.h"
+#include "sim/check/base/ledger.h"
 #include "sim/os/buffer.h"
 #include "sim/os/complain.h"
 #include "sim/os/files.h"
@@ -143,6 +144,21 @@ run_check(const struct request *request, const struct project_check *check, comm
     return status;
 }
 
+/* With --base, each check first says which part of the change it can reach. */
+static enum status plan_checks(const struct request *request, command_runner *run)
+{
+    enum status status = STATUS_OK;
+    request->ledger_or_null->is_planning = true;
+    for (const struct project_check *check = request->checks; check != NULL && status == STATUS_OK;
+         check = check->next) {
+        if (is_selected(request, check) && has_flag(request, check, OPTION_BASE)) {
+            status = run_check(request, check, run);
+        }
+    }
+    request->ledger_or_null->is_planning = false;
+    return status;
+}
+
 static enum status run_selected(const struct request *request, command_runner *run)
 {
     const bool are_several = request->name_count != 1 && request->checks->next != NULL;
@@ -158,11 +174,13 @@ static enum status run_selected(const struct request *request, command_runner *r
                 (void)printf("%s== %s ==\n", summary[0] == '\0' ? "" : "\n", check->name);
                 (void)fflush(stdout);
             }
+            request->ledger_or_null->has_searched = !has_flag(request, check, OPTION_BASE);
             const enum status status = run_check(request, check, run);
             all = status_worse(all, status);
-            result = status == STATUS_OK       ? "no finding"
-                     : status == STATUS_BROKEN ? "fails"
-                                               : "no verdict";
+            result = status == STATUS_OK && !request->ledger_or_null->has_searched ? "not affected"
+                     : status == STATUS_OK                                         ? "no finding"
+                     : status == STATUS_BROKEN                                     ? "fails"
+                                                                                   : "no verdict";
         }
         summary = text_format(request->texts, "%s  %s: %s\n", summary, check->name, result);
     }
@@ -194,7 +212,15 @@ static enum status run_request(struct request *request, command_runner *run)
         complain("check: %s has no check \"%s\"", file.path, unknown);
         return STATUS_USAGE;
     }
-    return unknown == NULL ? run_selected(request, run) : run(request->line);
+    if (unknown != NULL) {
+        return run(request->line);
+    }
+    request->ledger_or_null = text_memory(request->texts, 1, sizeof *request->ledger_or_null);
+    change_ledger_init(request->ledger_or_null);
+    enum status status = plan_checks(request, run);
+    status = status == STATUS_OK ? run_selected(request, run) : status;
+    change_ledger_fini(request->ledger_or_null);
+    return status;
 }
 
 enum status project_checks_run(const struct command_line *line, command_runner *run)

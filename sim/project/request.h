@@ -20,6 +20,7 @@ struct command_line {
     const char **words; /* after the command's name; running it may reorder them */
     size_t count;
     struct project_origin project;
+    struct change_ledger *ledger_or_null; /* of the checks that have --base */
 };
 
 typedef enum status command_runner(const struct command_line *line);
@@ -33,6 +34,7 @@ struct request {
     size_t name_count;
     size_t own_count; /* of the words before a "--" */
     const struct project_check *checks;
+    struct change_ledger *ledger_or_null;
 };
 
 /* Fill in what the line has. False if it has a mistake, which the parser will report. */

@@ -239,6 +239,16 @@ void run_record_violation(struct json_input *input,
     violation->accept_or_null = optional_text(input, detail, "accept");
     violation->replaces_or_null = optional_text(input, detail, "replaces");
     violation->blame = report_blame_named(optional_text(input, detail, "blame"));
+    json_t *compared = json_object_get(detail, "change");
+    if (json_is_object(compared)) {
+        struct report_change *change = text_memory(input->texts, 1, sizeof *change);
+        *change = (struct report_change){json_is_true(json_object_get(compared, "in_base")),
+                                         optional_text(input, compared, "base_event"),
+                                         optional_text(input, compared, "new_event"),
+                                         optional_text(input, compared, "lines")};
+        change->before = change->after == NULL ? NULL : change->before;
+        violation->change_or_null = change;
+    }
     violation->decisive = json_input_text(input, detail, "decisive");
     violation->command = json_input_text(input, detail, "command");
     violation->deviations_found = (uint32_t)json_input_number(input, detail, "deviations_found");

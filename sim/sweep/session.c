@@ -10,6 +10,7 @@
 #include "sim/hosted/engines/sql.h"
 #include "sim/hosted/exchange/sides.h"
 #include "sim/os/files.h"
+#include "sim/sweep/plugin_pair.h"
 #include "sim/sweep/policy.h"
 #include "sim/sweep/summary.h"
 #include "sim/worker/flags.h"
@@ -111,6 +112,10 @@ enum status session_open(struct session *session, const struct options *options)
         complain("%s", message);
         status = STATUS_USAGE;
     }
+    if (status == STATUS_OK && options->sink != NULL && options->upgrade_from != NULL) {
+        session->pair_or_null = plugin_pair_create(options, &session->plugin.type);
+        status = session->pair_or_null != NULL ? STATUS_OK : STATUS_USAGE;
+    }
     return status;
 }
 
@@ -119,6 +124,7 @@ void session_close(struct session *session)
     if (session->hosted_or_null != NULL) {
         hosted_close(session->hosted_or_null);
     }
+    plugin_pair_destroy(session->pair_or_null);
     plugin_unload(&session->plugin);
     text_pool_fini(&session->texts);
 }
@@ -127,6 +133,9 @@ const struct sink_type *session_sink(const struct session *session)
 {
     if (session->hosted_or_null != NULL) {
         return hosted_sink(session->hosted_or_null);
+    }
+    if (session->pair_or_null != NULL) {
+        return plugin_pair_type(session->pair_or_null);
     }
     return session->plugin.handle != NULL ? &session->plugin.type : NULL;
 }

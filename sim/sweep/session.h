@@ -15,7 +15,8 @@ struct session {
     const struct options *options; /* read */
     struct text_pool texts;
     struct plugin plugin;
-    struct hosted *hosted_or_null; /* a Java or Python sink, instead of the plugin */
+    struct plugin_pair *pair_or_null; /* of the plugin and the one before an upgrade */
+    struct hosted *hosted_or_null;    /* a Java or Python sink, instead of the plugin */
     struct bytes flink_overlay; /* read: the scenario fields of --flink-config as JSON, or empty */
 };
 

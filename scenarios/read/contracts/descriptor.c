@@ -26,6 +26,7 @@ static const struct engine_descriptor engines[ENGINE_COUNT] = {
                   .has_checkpoints = true,
                   .has_virtual_time = true,
                   .finds_leaks = true,
+                  .takes_upgrade_flags = true,
                   .seeds_default = 20000},
     [ENGINE_FLINK] = {"Flink (Java, SQL)",
                       WITH_HOST,

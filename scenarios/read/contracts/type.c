@@ -240,8 +240,13 @@ static const char *read_rows(struct text_pool *pool, json_t *list, struct hosted
 
 static void read_refusals(struct text_pool *pool, json_t *modes_or_null, struct hosted_type *type)
 {
-    static const char *const names[HOSTED_MODE_COUNT] = {
-        "batch", "streaming", "object_reuse", "unchained"};
+    static const char *const names[HOSTED_MODE_COUNT] = {"batch",
+                                                         "streaming",
+                                                         "object_reuse",
+                                                         "unchained",
+                                                         "at_least_once",
+                                                         "unaligned",
+                                                         "concurrent"};
     for (uint32_t i = 0; i < HOSTED_MODE_COUNT; i++) {
         struct bytes text = bytes_of_text(member(pool, modes_or_null, names[i]));
         type->tasks.refusals_or_null[i] =
@@ -270,6 +275,7 @@ const char *hosted_type_read(struct text_pool *pool, json_t *hello, struct hoste
     type->can = hosted_abilities_of(json_integer_value(json_object_get(hello, "protocol")));
     type->tasks.has_committer = json_is_true(json_object_get(hello, "has_committer"));
     type->tasks.needs_streaming = json_is_true(json_object_get(hello, "needs_streaming"));
+    type->tasks.is_stateless = json_is_true(json_object_get(hello, "stateless"));
     read_refusals(pool, json_object_get(hello, "refused_modes"), type);
     type->tasks.count_max = (uint32_t)json_integer_value(json_object_get(hello, "tasks_max"));
     type->never_deletes = json_is_true(json_object_get(hello, "never_deletes"));

@@ -20,6 +20,9 @@ enum hosted_mode {
     HOSTED_MODE_STREAMING,
     HOSTED_MODE_OBJECT_REUSE,
     HOSTED_MODE_UNCHAINED,
+    HOSTED_MODE_AT_LEAST_ONCE, /* this and the rest are of checkpoints */
+    HOSTED_MODE_UNALIGNED,
+    HOSTED_MODE_CONCURRENT,
     HOSTED_MODE_COUNT,
 };
 
@@ -46,6 +49,7 @@ struct hosted_type {
     struct {
         bool has_committer; /* that of a Sink V2 */
         bool needs_streaming;
+        bool is_stateless;                               /* as far as its plan shows */
         const char *refusals_or_null[HOSTED_MODE_COUNT]; /* what it throws in each */
         uint32_t count_max; /* tasks.max of a connector; 0: any number */
     } tasks;

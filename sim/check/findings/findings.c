@@ -5,6 +5,7 @@
 #include "reports/findings.h"
 #include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/contracts/type.h"
+#include "sim/check/base/parting.h"
 #include "sim/check/findings/failure_file.h"
 #include "sim/check/findings/known_bugs.h"
 #include "sim/check/findings/minimize.h"
@@ -38,11 +39,12 @@ const char *findings_save_seed(struct check *check, uint64_t seed)
     return failure_file_save(generator, generator_json(generator, recipe), "scenario", seed);
 }
 
-static enum status report_file(struct generator *generator,
+static enum status report_file(struct check *check,
                                const struct summary_finding *finding,
                                const char *path,
                                struct report_run *one)
 {
+    struct generator *generator = check->generator;
     struct session *session = generator->session;
     struct scenario *scenario = NULL;
     enum status status = session_scenario(session, path, &scenario);
@@ -70,6 +72,7 @@ static enum status report_file(struct generator *generator,
     }
     status = failures_collect(session, &options, summary, one);
     upgrades_blame(generator, scenario, one);
+    parting_add(check->comparison_or_null, session, scenario, path, one);
     scenario_destroy(scenario);
     return status;
 }
@@ -197,7 +200,7 @@ static enum status collect_one(struct check *check,
                !generator->session->options->given[OPTION_SHRINK_FOR]) {
         suggest_shrinking(generator->session, "a long run was not shrunk; to shrink it", path);
     }
-    status = path == NULL ? STATUS_OK : report_file(generator, &minimal.finding, path, &one);
+    status = path == NULL ? STATUS_OK : report_file(check, &minimal.finding, path, &one);
     if (is_refuted(generator, status)) {
         complain("%s is not reported, because a fresh process does not repeat it: %s", what, path);
     } else if (one.violation_count > 0 || status != STATUS_OK || path == NULL) {
@@ -247,7 +250,7 @@ static enum status collect_saved(struct check *check,
     struct summary_finding shown = saved->finding;
     shown.seed = saved->about.seed;
     struct report_run one = {0};
-    const enum status status = report_file(generator, &shown, saved->path, &one);
+    const enum status status = report_file(check, &shown, saved->path, &one);
     if (is_refuted(generator, status)) {
         complain("%s is not reported, because a fresh process does not repeat it", saved->path);
         struct summary_finding other = *finding;

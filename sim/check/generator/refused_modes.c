@@ -6,7 +6,7 @@
 static const struct {
     const char *name;
     const char *path;
-    const char *value;
+    const char *value_or_null; /* NULL: any number above 1 */
     struct wiring_rule rule;
 } modes[HOSTED_MODE_COUNT] = {
     [HOSTED_MODE_BATCH] = {"batch mode",
@@ -33,6 +33,26 @@ static const struct {
                                {.scope = "chained-operators",
                                 .condition = "operator chaining is on",
                                 .set = "engine.chained=-"}},
+    [HOSTED_MODE_AT_LEAST_ONCE] = {"checkpoints in AT_LEAST_ONCE mode",
+                                   "engine.barriers",
+                                   "at_least_once",
+                                   {.scope = "accepted-checkpoint-mode",
+                                    .condition = "the sink accepts the checkpoint mode",
+                                    .when = "engine.barriers=at_least_once",
+                                    .set = "engine.barriers=-"}},
+    [HOSTED_MODE_UNALIGNED] = {"unaligned checkpoints",
+                               "engine.barriers",
+                               "unaligned",
+                               {.scope = "aligned-checkpoints",
+                                .condition = "checkpoints are aligned",
+                                .when = "engine.barriers=unaligned",
+                                .set = "engine.barriers=-"}},
+    [HOSTED_MODE_CONCURRENT] = {"concurrent checkpoints",
+                                "engine.checkpoint.concurrent",
+                                NULL,
+                                {.scope = "one-checkpoint",
+                                 .condition = "only one checkpoint is in progress at a time",
+                                 .set = "engine.checkpoint.concurrent=-"}},
 };
 
 static const char *refusal_of(const struct settings *settings, uint32_t mode)
@@ -62,10 +82,12 @@ bool refused_modes_are_avoided(const struct settings *settings)
     for (uint32_t i = 0; i < HOSTED_MODE_COUNT; i++) {
         const struct setting *setting = settings_at(settings, modes[i].path);
         if (refusal_of(settings, i) != NULL && setting->pinned &&
-            strcmp(setting->initial.text, modes[i].value) == 0) {
+            (modes[i].value_or_null == NULL
+                 ? setting->initial.number > 1
+                 : strcmp(setting->initial.text, modes[i].value_or_null) == 0)) {
             complain("check: the job has %s=%s, but the sink refuses %s: %s",
                      modes[i].path,
-                     modes[i].value,
+                     setting_format(settings->texts, setting, &setting->initial),
                      modes[i].name,
                      refusal_of(settings, i));
             return false;

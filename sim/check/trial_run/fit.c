@@ -334,7 +334,7 @@ enum status fit_stage(struct stages *stages)
     if (refuses_retention(&trial)) {
         return STATUS_USAGE;
     }
-    if (rejects_rows) {
+    if (rejects_rows && !generator->are_rows_valid) {
         explain(&trial);
         return STATUS_USAGE;
     }

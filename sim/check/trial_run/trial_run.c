@@ -3,20 +3,33 @@
 #include "sim/hosted/attempts/driver.h"
 #include "sim/run/reproducer.h"
 
-bool trial_run_passes(struct hosted *hosted, const struct scenario *scenario)
+struct board *trial_run_begin(struct hosted *hosted)
 {
     struct board *shared = hosted->board;
-    struct reproducer *reproducer = reproducer_create_alone(scenario);
     hosted->board = board_create(0);
-    CHECK(reproducer != NULL && hosted->board != NULL);
+    CHECK(hosted->board != NULL);
     hosted->board->is_silent = true;
+    return shared;
+}
+
+bool trial_run_end(struct hosted *hosted, struct board *shared)
+{
+    const bool is_sound = !hosted->is_spoiled && hosted->board->failure[0] == '\0';
+    board_destroy(hosted->board);
+    hosted->board = shared;
+    return is_sound;
+}
+
+bool trial_run_passes(struct hosted *hosted, const struct scenario *scenario)
+{
+    struct reproducer *reproducer = reproducer_create_alone(scenario);
+    CHECK(reproducer != NULL);
+    struct board *shared = trial_run_begin(hosted);
     const struct tape empty = {0};
     const struct run_request request = reproducer_tape_request(&empty);
     const struct result *result = reproducer_run(reproducer, &request);
-    const bool passes = !hosted->is_spoiled && hosted->board->failure[0] == '\0' &&
-                        result->end == RUN_END_COMPLETE && result->finding_count == 0;
-    board_destroy(hosted->board);
-    hosted->board = shared;
+    const bool passes = trial_run_end(hosted, shared) && result->end == RUN_END_COMPLETE &&
+                        result->finding_count == 0;
     reproducer_destroy(reproducer);
     return passes;
 }

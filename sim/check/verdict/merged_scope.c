@@ -200,6 +200,9 @@ void merged_scope_add(struct merged_scope *merged,
     if (json_object_get(check, "covers") != NULL) {
         scope->covers_or_null = json_input_text(input, check, "covers");
     }
+    if (json_object_get(check, "change") != NULL) {
+        scope->change_or_null = json_input_text(input, check, "change");
+    }
     add_limits(scope, input, check);
     add_assumptions(merged, json_object_get(check, "assumptions"));
     add_counts(

@@ -4,6 +4,7 @@
 #include "reports/pass.h"
 #include "reports/text.h"
 #include "scenarios/read/workers/terms.h"
+#include "sim/check/base/conclusion.h"
 #include "sim/check/findings/findings.h"
 #include "sim/check/hosted.h"
 #include "sim/check/plan/plan.h"
@@ -179,8 +180,9 @@ static enum status examine(struct check *check, struct check_result *result)
             status = status_worse(status, both[i]);
         }
     }
-    if (session->hosted_or_null == NULL && session_sink(session) != NULL &&
-        !interrupt_is_pending() && !summary_breaks(summary, UINT64_C(1) << SUMMARY_ORACLE_HANG)) {
+    if (session->hosted_or_null == NULL && session->pair_or_null == NULL &&
+        session_sink(session) != NULL && !interrupt_is_pending() &&
+        !summary_breaks(summary, UINT64_C(1) << SUMMARY_ORACLE_HANG)) {
         status = status_worse(status, findings_check_determinism(check, run));
     }
     if (run->limited > 0) {
@@ -216,8 +218,11 @@ add_scope(struct check *check, const struct check_evidence *evidence, struct rep
     /* Shards that are inconclusive alone may hold together. */
     const bool may_hold = run->verdict == REPORT_HOLDS ||
                           (run->shard_count > 1 && run->violating == run->accepted_runs);
-    return may_hold || session->options->coverage != NULL ? scope_add_never_ran(session, scope)
-                                                          : STATUS_OK;
+    const enum status status = may_hold || session->options->coverage != NULL
+                                   ? scope_add_never_ran(session, scope)
+                                   : STATUS_OK;
+    conclusion_add(check, scope, run);
+    return status;
 }
 
 void check_result_assemble(struct check *check,

@@ -50,12 +50,14 @@ static json_t *deployment_keys(const struct sink_env *env)
 {
     const struct job_config *job = host_job(env);
     /* clang-format off */
-    return json_pack("{s:s,s:i,s:i,s:b,s:b,s:b}",
+    return json_pack("{s:s,s:i,s:i,s:b,s:b,s:b,s:b,s:b}",
         "role", "slot",
         "snapshot", (int)slot_restored(env),
         "highest_parallelism", (int)job_subtasks_max(job),
         "checkpoints", job->checkpointing && !env->job->batch,
         "aligns", job->barriers != JOB_BARRIERS_AT_LEAST_ONCE,
+        "unaligned", job->barriers == JOB_BARRIERS_UNALIGNED,
+        "concurrent", job->checkpoint_concurrent > 1,
         "reverses_state", job->reversed_restores);
     /* clang-format on */
 }

@@ -11,7 +11,6 @@ import io.sinkproof.jvm.Logging;
 import io.sinkproof.jvm.OwnCode;
 import io.sinkproof.jvm.ProcessCommands;
 import io.sinkproof.jvm.Refusal;
-import io.sinkproof.jvm.SinkApi;
 import io.sinkproof.jvm.quirks.NettyQuirks;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -19,15 +18,12 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.util.List;
 import java.util.Map;
 
 /** Connects a {@link Host} to the socket on descriptor 0. */
 public final class Main {
   private static final OutputStream SOCKET = new FileOutputStream(FileDescriptor.in);
   private static final int MESSAGE_MAX = 800;
-  private static final SinkApi API =
-      new SinkApi(List.of("org/apache/kafka/connect/sink/"), List.of("org/apache/kafka/"));
 
   private Main() {}
 
@@ -49,7 +45,7 @@ public final class Main {
 
   private static void serve(String name) throws IOException {
     CoverageCommands coverage = new CoverageCommands(Main::send);
-    OwnCode own = new OwnCode(API, ConfigFile.isNamed(name) ? "/" : name);
+    OwnCode own = new OwnCode(ConnectSinks.API, ConfigFile.isNamed(name) ? "/" : name);
     ProcessCommands process = new ProcessCommands(own, Main::send);
     Host host = start(name);
     CommandReader reader = new CommandReader(new FileInputStream(FileDescriptor.in));

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** Tells a connector from Flink, with which it may share a jar and the start of its package. */
-final class FlinkSinks {
-  static final SinkApi API =
+public final class FlinkSinks {
+  public static final SinkApi API =
       new SinkApi(
           packages(
               "api/connector/sink2 api/connector/sink connector/base/sink table/connector/sink"

@@ -85,6 +85,9 @@ final class Job<T> {
       enter(setup);
       Plan plan = firstPlan(setup, hello);
       hasCommitter = !plan.committers().isEmpty();
+      if (plan.isStateless()) {
+        hello.put("stateless", true);
+      }
       if (!(user instanceof Planned) && !isSink()) {
         Windows.describe(plan, hello);
       }
@@ -104,11 +107,16 @@ final class Job<T> {
   }
 
   private Plan firstPlan(Setup setup, Map<String, Object> hello) throws Exception {
-    if (user instanceof Planned<T> sql && !sql.mayRefuseModes()) {
-      return translate(setup, sql.needsBatch() ? Plan.Settings.BATCH : Plan.Settings.USUAL);
-    }
     Modes modes = new Modes(settings -> translate(setup, settings));
-    Plan plan = modes.survey(!(user instanceof Planned<T> sql && sql.needsStreaming()));
+    Plan plan;
+    if (user instanceof Planned<T> sql && !sql.mayRefuseModes()) {
+      plan = translate(setup, sql.needsBatch() ? Plan.Settings.BATCH : Plan.Settings.USUAL);
+      if (!sql.needsBatch() && hello.get("guarantee").equals("exactly-once")) {
+        modes.surveyCheckpoints();
+      }
+    } else {
+      plan = modes.survey(!(user instanceof Planned<T> sql && sql.needsStreaming()));
+    }
     if (!modes.refused().isEmpty()) {
       hello.put("refused_modes", modes.refused());
     }
@@ -123,7 +131,10 @@ final class Job<T> {
   /** The future completes when the slot that asks has been stopped. */
   Plan plan(Command open, CompletableFuture<?> stopped) throws Exception {
     Setup setup = new Setup(open.text("endpoint"), open.options());
-    Plan.Settings settings = Plan.Settings.of(open);
+    // Each variant of a SQL job costs a plan. Of a job that is built only in runs, no survey has
+    // shown what it refuses.
+    boolean seesOnlyMode = user instanceof Planned || declaredCommitters != null;
+    Plan.Settings settings = Plan.Settings.of(open, Plan.Checkpoints.of(open, seesOnlyMode));
     enter(setup);
     if (kept != null) {
       return kept.get(setup, open.options(), settings.withAlternatingDraws());

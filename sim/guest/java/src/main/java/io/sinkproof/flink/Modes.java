@@ -35,7 +35,19 @@ final class Modes {
       note("unchained", Plan.Settings.inMode(batch, false, false));
       note("object_reuse", Plan.Settings.inMode(batch, true, true));
     }
+    if (!batch) {
+      surveyCheckpoints();
+    }
     return plan;
+  }
+
+  /** A sink whose guarantee rests on these settings does well to refuse the others. */
+  void surveyCheckpoints() {
+    if (refusalOf(Plan.Settings.with(new Plan.Checkpoints(true, false, 2))) != null) {
+      note("at_least_once", Plan.Settings.with(new Plan.Checkpoints(true, false, 1)));
+      note("concurrent", Plan.Settings.with(new Plan.Checkpoints(false, false, 2)));
+    }
+    note("unaligned", Plan.Settings.with(new Plan.Checkpoints(false, true, 1)));
   }
 
   private Plan streamingOrBatch(boolean triesBatch) throws Exception {

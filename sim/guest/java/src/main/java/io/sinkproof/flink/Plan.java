@@ -22,6 +22,7 @@ import org.apache.flink.util.SerializedValue;
  * @param vertices in topological order. The first receives sinkproof's records.
  * @param operators in the order in which they were added
  * @param committers the vertices that have a Sink V2's committer, and all that follow them
+ * @param isStateless whether it is certain that no operator keeps state
  * @param adapter applied to each serialized part of the graph before a task reads it
  */
 record Plan(
@@ -30,34 +31,58 @@ record Plan(
     List<Layout.Operator> operators,
     Set<JobVertexID> committers,
     boolean hasGlobalCommitter,
+    boolean isStateless,
     UnaryOperator<byte[]> adapter) {
 
-  /** The job's settings that vary between runs. Each submission draws other random values. */
+  /** How checkpoints are taken, apart from their times. */
+  record Checkpoints(boolean atLeastOnce, boolean unaligned, int concurrent) {
+    static final Checkpoints USUAL = new Checkpoints(false, false, 1);
+
+    /** Returns null if there are none. Flink allows only one unaligned checkpoint at a time. */
+    static Checkpoints of(Command open, boolean hasOnlyMode) {
+      boolean unaligned = open.flag("unaligned") && !hasOnlyMode;
+      boolean overlap = open.flag("concurrent") && !unaligned && !hasOnlyMode;
+      return open.flag("checkpoints")
+          ? new Checkpoints(!open.flag("aligns"), unaligned, overlap ? 2 : 1)
+          : null;
+    }
+  }
+
+  /**
+   * The job's settings that vary between runs. Each submission draws other random values.
+   *
+   * @param checkpoints null if there are none
+   */
   record Settings(
       int parallelism,
       int maxParallelism,
       boolean chained,
       boolean reusesObjects,
       boolean batch,
-      boolean checkpoints,
+      Checkpoints checkpoints,
       boolean hasSecondInstance,
       long submission) {
     static final Settings USUAL = inMode(false, true, false);
     static final Settings BATCH = inMode(true, true, false);
 
     static Settings inMode(boolean batch, boolean chained, boolean reusesObjects) {
-      return new Settings(2, 128, chained, reusesObjects, batch, !batch, false, 1);
+      Checkpoints checkpoints = batch ? null : Checkpoints.USUAL;
+      return new Settings(2, 128, chained, reusesObjects, batch, checkpoints, false, 1);
+    }
+
+    static Settings with(Checkpoints checkpoints) {
+      return new Settings(2, 128, true, false, false, checkpoints, false, 1);
     }
 
     /** The maximum parallelism stays the same in a run, so that keyed state can be rescaled. */
-    static Settings of(Command open) {
+    static Settings of(Command open, Checkpoints checkpoints) {
       return new Settings(
           open.count("parallelism"),
           KeyGroupRangeAssignment.computeDefaultMaxParallelism(open.count("highest_parallelism")),
           open.flag("chained"),
           open.flag("object_reuse"),
           open.flag("batch"),
-          open.flag("checkpoints"),
+          checkpoints,
           open.flag("second_instance"),
           open.number("submission"));
     }
@@ -101,7 +126,7 @@ record Plan(
   }
 
   Plan adaptedBy(UnaryOperator<byte[]> other) {
-    return new Plan(job, vertices, operators, committers, hasGlobalCommitter, other);
+    return new Plan(job, vertices, operators, committers, hasGlobalCommitter, isStateless, other);
   }
 
   Layout layout(Command open) {

@@ -17,8 +17,10 @@ import org.apache.flink.api.common.RuntimeExecutionMode;
 import org.apache.flink.api.common.eventtime.WatermarkStrategy;
 import org.apache.flink.api.common.functions.MapFunction;
 import org.apache.flink.api.common.typeinfo.TypeInformation;
+import org.apache.flink.api.connector.sink2.SupportsWriterState;
 import org.apache.flink.api.connector.source.Source;
 import org.apache.flink.api.connector.source.lib.NumberSequenceSource;
+import org.apache.flink.configuration.CheckpointingOptions;
 import org.apache.flink.configuration.Configuration;
 import org.apache.flink.configuration.ExecutionOptions;
 import org.apache.flink.configuration.PipelineOptions;
@@ -38,6 +40,7 @@ import org.apache.flink.streaming.api.graph.StreamingJobGraphGenerator;
 import org.apache.flink.streaming.api.operators.SimpleOperatorFactory;
 import org.apache.flink.streaming.api.operators.StreamMap;
 import org.apache.flink.streaming.runtime.operators.sink.CommitterOperatorFactory;
+import org.apache.flink.streaming.runtime.operators.sink.SinkWriterOperatorFactory;
 import org.apache.flink.streaming.runtime.partitioner.ForwardPartitioner;
 import org.apache.flink.streaming.runtime.partitioner.GlobalPartitioner;
 import org.apache.flink.streaming.runtime.tasks.OneInputStreamTask;
@@ -73,6 +76,12 @@ final class Translator {
         sql.attachSecond(input(environment, user.type(), inputs), setup);
       }
       StreamGraph graph = environment.getStreamGraph();
+      if (settings.checkpoints() != null) {
+        // The sink has seen the settings. sinkproof passes the barriers, so the tasks need not.
+        Configuration usual = with(new Configuration(), Plan.Checkpoints.USUAL);
+        graph.getCheckpointConfig().configure(usual);
+        graph.getJobConfiguration().addAll(usual);
+      }
       graph.setAllVerticesInSameSlotSharingGroupByDefault(true); // Also in batch mode.
       if (!settings.batch()) {
         // State stays in memory as bytes, without the limit on its size that Flink has there.
@@ -94,6 +103,14 @@ final class Translator {
     return PLAN_NODE.matcher(name).replaceAll("");
   }
 
+  private static Configuration with(Configuration configuration, Plan.Checkpoints checkpoints) {
+    String mode = checkpoints.atLeastOnce() ? "AT_LEAST_ONCE" : "EXACTLY_ONCE";
+    configuration.setString("execution.checkpointing.mode", mode);
+    configuration.set(CheckpointingOptions.ENABLE_UNALIGNED, checkpoints.unaligned());
+    configuration.set(CheckpointingOptions.MAX_CONCURRENT_CHECKPOINTS, checkpoints.concurrent());
+    return configuration;
+  }
+
   private static StreamExecutionEnvironment environment(Plan.Settings settings) {
     Configuration configuration = new Configuration();
     configuration.set(PipelineOptions.OBJECT_REUSE, settings.reusesObjects());
@@ -101,11 +118,14 @@ final class Translator {
       configuration.set(ExecutionOptions.RUNTIME_MODE, RuntimeExecutionMode.BATCH);
       configuration.setString("jobmanager.scheduler", "Default"); // The parallelism is given.
     }
+    if (settings.checkpoints() != null) {
+      with(configuration, settings.checkpoints());
+    }
     StreamExecutionEnvironment environment = new StreamExecutionEnvironment(configuration);
     environment.setParallelism(settings.parallelism());
     environment.setMaxParallelism(settings.maxParallelism());
     environment.setBufferTimeout(-1); // Channels have no buffers, so no thread need flush them.
-    if (settings.checkpoints()) {
+    if (settings.checkpoints() != null) {
       environment.enableCheckpointing(CHECKPOINT_INTERVAL_MS);
     }
     if (!settings.chained()) {
@@ -161,7 +181,25 @@ final class Translator {
       vertices.addAll(branch);
     }
     return new Plan(
-        job, vertices, operators, from(committers, vertices), isGlobal, UnaryOperator.identity());
+        job,
+        vertices,
+        operators,
+        from(committers, vertices),
+        isGlobal,
+        nodes.stream().allMatch(Translator::isStateless),
+        UnaryOperator.identity());
+  }
+
+  /** The SQL planner's own operators have only keyed state. */
+  private static boolean isStateless(StreamNode node) {
+    var factory = node.getOperatorFactory();
+    if (factory instanceof SinkWriterOperatorFactory<?, ?> writer) {
+      return !(writer.getSink() instanceof SupportsWriterState);
+    }
+    Object code = factory instanceof SimpleOperatorFactory<?> it ? it.getOperator() : factory;
+    return node.getStateKeySerializer() == null
+        && code.getClass().getName().startsWith("org.apache.flink.table.runtime.operators.")
+        && !code.getClass().getSimpleName().equals("SinkOperator"); // It runs a SinkFunction.
   }
 
   /** Notes the ids that Flink generates, and then gives each operator without a uid one. */

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.net.URL;
+import java.nio.file.Path;
 import java.security.ProtectionDomain;
 import java.util.Collections;
 import java.util.HashMap;
@@ -71,15 +72,21 @@ public final class OwnCode {
     if (isInDirectory || project.equals(testedProject)) {
       return true;
     }
-    Set<String> projects = sinkProjects(place);
+    String jar = place.toString().replaceFirst("^jar:(.*)!/.*", "$1");
+    Set<String> projects = sinkProjects(jar);
     if (!projects.contains(project) && api.isUsedBy(bytes)) {
       projects.add(project);
     }
     return projects.contains(project);
   }
 
+  /** Returns the projects that use the sink API in a jar. */
+  public Set<String> sinkProjectsIn(Path jar) {
+    return sinkProjects(jar.toUri().toString());
+  }
+
   /** Returns false if the name alone rules a class out. */
-  boolean mayInclude(String name) {
+  public boolean mayInclude(String name) {
     return !name.startsWith("java/") && !name.startsWith("io/sinkproof/") && !api.isOfEngine(name);
   }
 
@@ -88,8 +95,7 @@ public final class OwnCode {
   }
 
   /** A search makes the answer independent of the order in which classes are loaded. */
-  private synchronized Set<String> sinkProjects(URL place) {
-    String jar = place.toString().replaceFirst("^jar:(.*)!/.*", "$1");
+  private synchronized Set<String> sinkProjects(String jar) {
     Set<String> projects = projectsByJar.get(jar);
     if (projects == null) {
       projects = ConcurrentHashMap.newKeySet();

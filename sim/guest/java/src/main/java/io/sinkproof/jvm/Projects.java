@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Tells the projects in a jar apart by their packages. Names are in the JVM's internal form. */
-final class Projects {
+public final class Projects {
   /** Many projects share these, so more parts of the package are needed to name one. */
   private record Umbrella(String prefix, int parts) {}
 
@@ -26,7 +26,7 @@ final class Projects {
   private Projects() {}
 
   /** Returns the package that has all of a class's project, with a final slash, or "". */
-  static String of(String className) {
+  public static String of(String className) {
     int start = 0;
     int from = 0;
     for (int end = className.indexOf('/'); end >= 0; end = className.indexOf('/', from)) {

@@ -1,0 +1,48 @@
+/* The earlier build that --base names, as the options that start it.
+ *
+ * BUILD is usually a copy of the working directory as it was before the change, in which each relative path of
+ * the check means the earlier file. It may also be just the class path of a Java program, the folder of a Python
+ * sink's file, or a plugin. */
+#ifndef SIM_CHECK_BASE_BUILD_H
+#define SIM_CHECK_BASE_BUILD_H
+
+#include "scenarios/read/options.h"
+#include "sim/os/text.h"
+
+enum base_kind {
+    BASE_PLUGIN = 0,
+    BASE_PYTHON,
+    BASE_WORKER,
+    BASE_FLINK,
+    BASE_CONNECT,
+    BASE_JOB,
+};
+
+/* The same thing in each build. */
+struct base_pair {
+    const char *old;
+    const char *new;
+};
+
+/* Its options are as the parser leaves them. */
+struct base_build {
+    enum base_kind kind;
+    struct options options;     /* of the same check on the base; a worker's are for its folder */
+    struct options upgrade;     /* of the check that goes from the base to the new build */
+    struct base_pair code;      /* class paths, folders or plugins */
+    const char *shared_or_null; /* what may be the user's code, and is the same for both */
+    const char *folder_or_null; /* the earlier working directory */
+};
+
+/* Returns NULL, or what is wrong. */
+const char *
+base_build_find(struct text_pool *texts, const struct options *given, struct base_build *build);
+
+/* A path of the new build as it is in the earlier working directory. One that leads out of the present one
+ * from the root stays. */
+const char *base_build_path(struct text_pool *texts, const char *folder, const char *path);
+
+/* Whether two paths lead to one existing file or folder. */
+bool base_build_is_same_place(const char *a, const char *b_or_null);
+
+#endif

@@ -1,0 +1,158 @@
+#include "sim/check/base/choice.h"
+
+#include "reports/pass.h"
+#include "reports/question.h"
+#include "reports/text.h"
+#include "sim/check/base/listing.h"
+#include "sim/check/findings/last_findings.h"
+#include "sim/os/out_folder.h"
+#include "sim/sweep/command.h"
+#include "sim/sweep/output.h"
+#include "sim/sweep/result_page.h"
+#include "sim/sweep/run_reports.h"
+#include "sim/sweep/summary.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+static void print_idle(const struct report_run *run)
+{
+    const struct report_scope *scope = run->scope_or_null;
+    if (run->questions != NULL) {
+        report_text_check(
+            stdout, run, (struct report_view){output_style(), REPORT_DETAIL_BRIEF, NULL});
+        return;
+    }
+    (void)printf("%s: no finding: the change has no effect on this check\n", report_title(run));
+    report_pass_line(stdout, "change", "%s", scope->change_or_null);
+    for (size_t i = 0; i < scope->limit_count; i++) {
+        report_pass_line(stdout, "not tested", "%s", scope->limits[i]);
+    }
+}
+
+enum status choice_report_idle(const struct options *options, const char *name, const char *why)
+{
+    struct change_ledger *ledger = options->ledger_or_null;
+    struct options own = *options;
+    own.out = options->out != NULL ? options->out : OUT_FOLDER_DEFAULT;
+    struct session session = {.options = &own};
+    struct text_pool *texts = &session.texts;
+    const char *check = options->check_name_or_null;
+    const char *uncompared = ledger->change.uncompared_or_null;
+    const struct report_scope scope = {
+        .title_or_null = check == NULL ? NULL : text_format(texts, "check/%s", check),
+        .guarantee = "the change",
+        .is_shortened = true,
+        .limits = &uncompared,
+        .limit_count = uncompared != NULL ? 1 : 0,
+        .change_or_null = why,
+    };
+    struct report_run run = {
+        .scenario = name,
+        .profile = profile_name(PROFILE_OBSERVED),
+        .seeds = "none",
+        .expected = REPORT_HOLDS,
+        .verdict = REPORT_HOLDS,
+        .as_expected = true,
+        .expected_oracle = "",
+        .shard_index = 1,
+        .shard_count = 1,
+        .refusal = "",
+        .limit = "",
+        .file = "",
+        .crashes.name = "",
+        .scope_or_null = &scope,
+    };
+    struct accepted *accepted = text_memory(texts, 1, sizeof *accepted);
+    enum status status =
+        options->accept == NULL ? STATUS_OK : accepted_read(texts, options->accept, accepted);
+    for (const struct report_question *at = change_ledger_questions(ledger, texts, check);
+         at != NULL;
+         at = at->next) {
+        if (accepted_find(accepted, at->id) == accepted->count) {
+            questions_add(texts, &run.questions, *at);
+        }
+    }
+    question_withhold_verdict(&run);
+    if (status == STATUS_OK) {
+        print_idle(&run);
+        last_findings_keep(&session, &run);
+        status = status_worse(summary_status(&run), result_page_write(&session, &run));
+        status = status_worse(status, run_reports_write(&session, &run, 1, NULL));
+    }
+    text_pool_fini(texts);
+    return status;
+}
+
+static const char *misuse(struct text_pool *texts, const struct options *options)
+{
+    static const enum option_id flags[] = {OPTION_SHARD,
+                                           OPTION_BASELINE,
+                                           OPTION_NO_COVERAGE,
+                                           OPTION_UPGRADE_FROM,
+                                           OPTION_UPGRADE_CLASSPATH,
+                                           OPTION_UPGRADE_FLINK};
+    for (size_t i = 0; i < ARRAY_COUNT(flags); i++) {
+        if (options->given[flags[i]]) {
+            return text_format(texts, "not allowed with %s", option_name(flags[i]));
+        }
+    }
+    return options->base[0] == '\0' ? "it is empty" : NULL;
+}
+
+static enum status run_chosen(struct text_pool *texts, struct options *options)
+{
+    const struct change *change = &options->ledger_or_null->change;
+    if (change_is_empty(change)) {
+        const char *target = options->arguments[options->ledger_or_null->build.kind == BASE_WORKER
+                                                    ? options->argument_count - 1
+                                                    : 0];
+        return choice_report_idle(
+            options,
+            text_format(texts,
+                        "check/%s",
+                        strrchr(target, '/') == NULL ? target : strrchr(target, '/') + 1),
+            change->unreached_count == 0 ? "none in its code"
+                                         : "only in code that this check cannot reach");
+    }
+    const char *problem = options->ledger_or_null->adjust(texts, options);
+    if (problem != NULL) {
+        complain("check: %s", problem);
+        return STATUS_USAGE;
+    }
+    return command_check(options);
+}
+
+enum status choice_run(struct options *options, options_adjuster *adjust)
+{
+    struct text_pool texts = {0};
+    const bool is_alone = options->ledger_or_null == NULL;
+    if (is_alone) {
+        options->ledger_or_null = text_memory(&texts, 1, sizeof *options->ledger_or_null);
+        change_ledger_init(options->ledger_or_null);
+    }
+    struct change_ledger *ledger = options->ledger_or_null;
+    ledger->adjust = adjust;
+    ledger->has_more_tables = false;
+    const char *problem = misuse(&texts, options);
+    problem = problem != NULL ? problem : base_build_find(&texts, options, &ledger->build);
+    if (problem == NULL) {
+        problem =
+            listing_compare(&texts, options, &ledger->build, ledger->answers, &ledger->change);
+    }
+    enum status status = problem == NULL ? STATUS_OK : STATUS_USAGE;
+    if (problem != NULL) {
+        complain("check: --base \"%s\": %s", options->base, problem);
+    } else if (is_alone || ledger->is_planning) {
+        change_ledger_plan(ledger, options->check_name_or_null);
+    }
+    if (status == STATUS_OK && !ledger->is_planning) {
+        status = run_chosen(&texts, options);
+    }
+    change_fini(&ledger->change);
+    if (is_alone) {
+        change_ledger_fini(ledger);
+    }
+    text_pool_fini(&texts);
+    return status;
+}

@@ -1,0 +1,175 @@
+#include "sim/check/base/comparison.h"
+
+#include "scenarios/read/contracts/descriptor.h"
+#include "scenarios/read/contracts/type.h"
+#include "sim/check/base/pilot.h"
+#include "sim/check/stages/stage.h"
+#include "sim/check/subject.h"
+#include "sim/sweep/line_coverage.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define SEEDS_TO_SEE_CODE 4u
+/* The first hundred seeds of a hosted sink have each kind of large run. */
+#define SEEDS_PLAIN     100u
+#define NEIGHBOURS      200u
+#define NEIGHBOUR_SHARE 2u /* of the default budget, at most */
+
+/* Another check may be the one that the change is for. */
+static bool may_be_elsewhere(const struct change_ledger *ledger)
+{
+    return ledger->reaching_count > 1 && ledger->build.kind == BASE_FLINK &&
+           json_array_size(ledger->change.others) == 0;
+}
+
+/* A seed after those of the pilot of steering.h is a neighbour, whoever asks for it. */
+static bool steers(const struct options *options)
+{
+    return stages_include_seeds(options) && !options->given[OPTION_QUICK] &&
+           (!options->given[OPTION_SEEDS] || options->seeds.last > STEERING_PILOT_SEEDS);
+}
+
+void comparison_open(struct comparison *comparison, const struct options *options)
+{
+    *comparison = (struct comparison){.ledger = options->ledger_or_null, .is_near = true};
+    comparison->peer_or_null = &comparison->peer;
+    peer_start(&comparison->peer, options);
+    if (!may_be_elsewhere(comparison->ledger)) {
+        peer_ask_build(&comparison->peer,
+                       steers(options)); /* both builds then start at the same time */
+    }
+}
+
+void comparison_close(struct comparison *comparison)
+{
+    peer_stop(&comparison->peer);
+    if (comparison->upgrade_or_null != NULL) {
+        check_subject_close(comparison->upgrade_or_null);
+    }
+}
+
+static struct code add_code(struct comparison *comparison, struct session *session)
+{
+    const struct code code = line_coverage_since_reset(session->hosted_or_null, &session->texts);
+    change_ledger_add_code(comparison->ledger, &code);
+    return code;
+}
+
+static uint32_t at_most(uint32_t value, uint32_t limit)
+{
+    return value < limit ? value : limit;
+}
+
+/* A seed that passes in the same way on both builds has shown all that it can. If none differs, there are no
+ * neighbours, and further plain seeds get their share. */
+static void choose_seeds(struct comparison *comparison,
+                         struct generator *generator,
+                         const uint64_t *open,
+                         uint32_t open_count)
+{
+    const uint32_t budget = engine_descriptor_of(generator->settings.sink)->seeds_default;
+    const bool has_neighbours = comparison->differing > 0;
+    const uint32_t plain = at_most(has_neighbours ? SEEDS_PLAIN : 2 * SEEDS_PLAIN, budget);
+    const uint32_t neighbours = has_neighbours ? at_most(NEIGHBOURS, budget / NEIGHBOUR_SHARE) : 0;
+    uint64_t *seeds = text_memory(&generator->session->texts, plain + neighbours, sizeof *seeds);
+    uint32_t count = open_count;
+    memcpy(seeds, open, open_count * sizeof *seeds);
+    for (uint32_t seed = comparison->compared + 1; seed <= plain; seed++) {
+        seeds[count++] = seed;
+    }
+    for (uint32_t i = 1; i <= neighbours; i++) {
+        seeds[count++] = STEERING_PILOT_SEEDS + i;
+    }
+    CHECK(count <= plain + neighbours);
+    comparison->chosen = (struct seed_list){seeds, count};
+}
+
+static void
+steer(struct comparison *comparison, struct generator *generator, json_t *ours, json_t *theirs)
+{
+    struct session *session = generator->session;
+    comparison->compared = (uint32_t)json_array_size(ours);
+    uint64_t *open = text_memory(&session->texts, comparison->compared + 1, sizeof *open);
+    uint64_t *differing = text_memory(&session->texts, comparison->compared + 1, sizeof *differing);
+    uint32_t open_count = 0;
+    for (uint32_t i = 0; i < comparison->compared; i++) {
+        json_t *digest = json_array_get(ours, i);
+        const bool differs = !json_equal(digest, json_array_get(theirs, i));
+        if (differs) {
+            differing[comparison->differing++] = i + 1;
+        }
+        if (differs || json_string_value(digest)[0] == PILOT_FAILED) {
+            open[open_count++] = i + 1;
+        }
+    }
+    generator_favour(generator, differing, comparison->differing);
+    /* The whole budget of a sink in C takes seconds. */
+    if (session->hosted_or_null != NULL && stages_include_all(session->options) &&
+        comparison->compared > 0) {
+        choose_seeds(comparison, generator, open, open_count);
+    }
+}
+
+/* A sink that no longer refuses the mode claims to be exactly-once in it. */
+static void follow_guard(struct generator *generator, json_t *base)
+{
+    const struct hosted_type *type = hosted_type_of(generator->settings.sink);
+    struct condition *condition =
+        ruleset_condition(&generator->rules, BYTES_LITERAL("exactly-once-barriers"));
+    if (json_is_true(json_object_get(base, "guards_mode")) && condition != NULL &&
+        type->tasks.refusals_or_null[HOSTED_MODE_AT_LEAST_ONCE] == NULL) {
+        complain("the base refuses checkpoints in AT_LEAST_ONCE mode and this build does not, so "
+                 "it is checked with them");
+        condition->is_lifted = true;
+        generator_forget(generator);
+    }
+}
+
+static bool is_near(struct comparison *comparison, struct generator *generator, json_t *digests)
+{
+    pilot_continue(generator, SEEDS_TO_SEE_CODE, digests);
+    const struct code code = add_code(comparison, generator->session);
+    bool is = change_is_near(&comparison->ledger->change, &code);
+    for (size_t i = 0; i < json_array_size(digests); i++) {
+        is |= json_string_value(json_array_get(digests, i))[0] == PILOT_FAILED;
+    }
+    return is;
+}
+
+static void compare(struct comparison *comparison, struct generator *generator, json_t *digests)
+{
+    struct session *session = generator->session;
+    if (steers(session->options)) {
+        pilot_continue(generator, pilot_size(generator), digests);
+    }
+    if (session->hosted_or_null != NULL && json_array_size(digests) > 0) {
+        (void)add_code(comparison, session);
+    }
+    json_t *base = peer_reply(&comparison->peer);
+    if (base == NULL) {
+        comparison->problem_or_null = peer_problem(&comparison->peer, &session->texts);
+    } else if (steers(session->options)) {
+        steer(comparison, generator, digests, json_object_get(base, "digests"));
+    }
+    comparison->is_base_stateless = json_is_true(json_object_get(base, "is_stateless"));
+    generator->are_rows_valid = json_is_true(json_object_get(base, "takes_rows"));
+    follow_guard(generator, base);
+    json_decref(base);
+}
+
+void comparison_run(struct comparison *comparison, struct generator *generator)
+{
+    json_t *digests = json_array();
+    if (may_be_elsewhere(comparison->ledger)) {
+        comparison->is_near = is_near(comparison, generator, digests);
+        if (comparison->is_near) {
+            peer_ask_build(&comparison->peer, steers(generator->session->options));
+        }
+    }
+    if (comparison->is_near) {
+        comparison->ledger->has_searched = true;
+        compare(comparison, generator, digests);
+    }
+    json_decref(digests);
+}

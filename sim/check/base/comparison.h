@@ -1,0 +1,44 @@
+/* `check --base`: the part of one check that knows the earlier build.
+ *
+ *   build.c       from the flag to the options that start the base
+ *   listing.c     compares the two builds
+ *   change.c      the changed methods, and which of their lines a run has reached
+ *   ledger.c      what all checks of a command know, and the questions about lines that never ran
+ *   pilot.c       the seeds that both builds run
+ *   peer.c        the base's process
+ *   comparison.c  steers the search by the seeds that differ
+ *   parting.c     where the run of a finding leaves that of the base
+ *   conclusion.c  restores the base's state, and completes the result
+ *   choice.c      chooses the checks, and reports those that the change has no effect on
+ *
+ * A different digest only steers the search. It is never a verdict. */
+#ifndef SIM_CHECK_BASE_COMPARISON_H
+#define SIM_CHECK_BASE_COMPARISON_H
+
+#include "sim/check/base/peer.h"
+#include "sim/check/generator/generator.h"
+#include "sim/sweep/sweep.h"
+
+struct comparison {
+    struct change_ledger *ledger;
+    struct base_peer
+        *peer_or_null; /* NULL in the check of the upgrade, which has the base as its old side */
+    bool is_near;      /* the check runs code around the change */
+    bool is_base_stateless;
+    uint32_t compared; /* seeds */
+    uint32_t differing;
+    struct seed_list chosen;               /* in place of the default budget, unless it is empty */
+    const char *problem_or_null;           /* why the base cannot be run */
+    struct check_subject *upgrade_or_null; /* its texts are in the result */
+    /* private */
+    struct base_peer peer;
+};
+
+/* Before the check opens its subject. */
+void comparison_open(struct comparison *comparison, const struct options *options);
+void comparison_close(struct comparison *comparison);
+
+/* Before the stages: run the pilot, and steer the generator. */
+void comparison_run(struct comparison *comparison, struct generator *generator);
+
+#endif

@@ -1,0 +1,47 @@
+/* What the checks of one command know about a change.
+ *
+ * A changed line needs to run in only one check. So all checks are first asked which changed files they can reach,
+ * and the last of those for each file asks about the lines that have run in none. */
+#ifndef SIM_CHECK_BASE_LEDGER_H
+#define SIM_CHECK_BASE_LEDGER_H
+
+#include "sim/check/base/build.h"
+#include "sim/check/base/change.h"
+
+/* Completes the parser's options, as for any check. Returns NULL, or what is wrong. */
+typedef const char *options_adjuster(struct text_pool *texts, struct options *options);
+
+struct change_ledger {
+    bool is_planning; /* checks only enter what they reach */
+    bool has_failed;  /* a check has a finding, and may have ended early */
+    uint32_t reaching_count;
+    json_t *answers; /* see listing.h */
+    json_t *askers; /* by file: the last `check` that reaches it, and the `methods` that any does */
+    json_t *lines;  /* by "FILE:LINE", for those that a host has listed: whether it has run */
+    /* of the check in progress */
+    struct base_build build;
+    struct change change;
+    options_adjuster *adjust;
+    bool has_searched;    /* the change has an effect on it */
+    bool has_more_tables; /* of a SQL job, after this one */
+};
+
+void change_ledger_init(struct change_ledger *ledger);
+void change_ledger_fini(struct change_ledger *ledger);
+
+/* The functions below are about the check in progress. Its name is NULL outside a project. */
+void change_ledger_plan(struct change_ledger *ledger, const char *name_or_null);
+void change_ledger_add_code(struct change_ledger *ledger, const struct code *code);
+
+/* One for each file that it is the last to reach, if changed lines of that have never run. */
+struct report_question *change_ledger_questions(const struct change_ledger *ledger,
+                                                struct text_pool *texts,
+                                                const char *name_or_null);
+
+/* Such as "3 of 4 changed lines ran"; NULL if no host has listed any. */
+const char *change_ledger_share(const struct change_ledger *ledger, struct text_pool *texts);
+
+/* The first changed file about whose lines nothing is known, or NULL. */
+const char *change_ledger_unmeasured(const struct change_ledger *ledger);
+
+#endif

@@ -1,0 +1,17 @@
+/* Where the run of a finding leaves the same run of the base, and which changed lines come before that. */
+#ifndef SIM_CHECK_BASE_PARTING_H
+#define SIM_CHECK_BASE_PARTING_H
+
+#include "sim/check/base/comparison.h"
+
+/* Add that to the violation of a saved failure, and make a changed line its first place. */
+void parting_add(const struct comparison *comparison_or_null,
+                 struct session *session,
+                 const struct scenario *scenario,
+                 const char *path,
+                 struct report_run *one);
+
+/* Whether two lines of traces say the same, apart from the numbers of the lines of code in them. */
+bool parting_is_same(const char *a, const char *b);
+
+#endif

@@ -1,0 +1,228 @@
+#include "sim/check/base/peer.h"
+
+#include "scenarios/read/contracts/descriptor.h"
+#include "scenarios/read/contracts/type.h"
+#include "sim/check/base/pilot.h"
+#include "sim/check/subject.h"
+#include "sim/check/trial_run/trial_run.h"
+#include "sim/check/upgrades.h"
+#include "sim/os/buffer.h"
+#include "sim/os/files.h"
+#include "sim/os/interrupt.h"
+#include "sim/os/temporary_folder.h"
+#include "sim/os/words.h"
+
+#include <errno.h>
+#include <poll.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/socket.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define POLL_MS      100
+#define BLOCK_SIZE   4096u
+#define PROBLEM_SIZE 2048u
+
+/* Takes over the message. A question is sent only after the last reply, so a line ends what there is to read. */
+static void send_line(int socket, json_t *message)
+{
+    char *text = json_dumps(message, JSON_COMPACT | JSON_ENCODE_ANY);
+    json_decref(message);
+    CHECK(text != NULL);
+    const size_t size = strlen(text) + 1;
+    text[size - 1] = '\n';
+    for (size_t sent = 0; sent < size;) {
+        const ssize_t more = send(socket, text + sent, size - sent, MSG_NOSIGNAL);
+        sent = more >= 0 ? sent + (size_t)more : errno == EINTR ? sent : size;
+    }
+    free(text);
+}
+
+/* NULL at the end of the other process, or after an interrupt. */
+static json_t *receive_line(int socket)
+{
+    struct buffer line = {0};
+    bool is_open = true;
+    while (is_open && (line.size == 0 || line.data[line.size - 1] != '\n')) {
+        uint8_t block[BLOCK_SIZE];
+        is_open = !interrupt_is_pending();
+        if (poll(&(struct pollfd){.fd = socket, .events = POLLIN}, 1, POLL_MS) > 0) {
+            const ssize_t size = read(socket, block, sizeof block);
+            is_open = size > 0;
+            buffer_append(&line, (struct bytes){block, is_open ? (size_t)size : 0});
+        }
+    }
+    json_t *message = is_open ? json_loadb((const char *)line.data, line.size, 0, NULL) : NULL;
+    buffer_fini(&line);
+    return message;
+}
+
+/* --- in the peer ------------------------------------------------------------------------------- */
+
+static json_t *answer_failure(struct session *session, json_t *question)
+{
+    struct scenario *scenario = NULL;
+    if (session_scenario(session, change_text(question, "path"), &scenario) != STATUS_OK) {
+        return json_object();
+    }
+    struct reproducer *reproducer = reproducer_create(scenario);
+    CHECK(reproducer != NULL);
+    const nanos hang_after = session->options->hang_after;
+    json_t *trace = pilot_trace(reproducer, hang_after);
+    const char *id = change_text(question, "id");
+    const bool has = id[0] != '\0' && upgrades_has_cause(reproducer, id, hang_after);
+    reproducer_destroy(reproducer);
+    scenario_destroy(scenario);
+    return json_pack("{s:o,s:b}", "trace", trace, "has", has);
+}
+
+static json_t *answer(struct check_subject *subject, json_t *question)
+{
+    if (json_object_get(question, "path") != NULL) {
+        return answer_failure(&subject->session, question);
+    }
+    struct generator *generator = &subject->generator;
+    const struct hosted_type *type = hosted_type_of(generator->settings.sink);
+    const bool takes_rows = type != NULL && engine_descriptor_of(&type->sink)->has_contract &&
+                            trial_run_passes(subject->session.hosted_or_null, generator->simplest);
+    json_t *digests = json_array();
+    if (json_is_true(json_object_get(question, "pilot"))) {
+        pilot_continue(generator, pilot_size(generator), digests);
+    }
+    return json_pack("{s:b,s:o,s:b,s:b}",
+                     "takes_rows",
+                     takes_rows,
+                     "digests",
+                     digests,
+                     "is_stateless",
+                     type != NULL && type->tasks.is_stateless,
+                     "guards_mode",
+                     type != NULL &&
+                         type->tasks.refusals_or_null[HOSTED_MODE_AT_LEAST_ONCE] != NULL);
+}
+
+static bool open_base(struct text_pool *texts,
+                      const struct options *checked,
+                      const char *out,
+                      struct check_subject *subject)
+{
+    struct change_ledger *ledger = checked->ledger_or_null;
+    struct options *options = &ledger->build.options;
+    options->out = out;
+    options->table = checked->table;
+    options->given[OPTION_TLS] = checked->given[OPTION_TLS];
+    const char *problem = ledger->build.kind == BASE_WORKER && chdir(checked->base) != 0
+                              ? "its folder cannot be entered"
+                              : ledger->adjust(texts, options);
+    if (problem != NULL) {
+        complain("%s", problem);
+    }
+    return problem == NULL && check_subject_open(subject, "check", options) == STATUS_OK;
+}
+
+static void serve(int socket, const struct options *checked)
+{
+    struct text_pool texts = {0};
+    struct check_subject *subject = text_memory(&texts, 1, sizeof *subject);
+    struct temporary_folder out = {0};
+    json_t *question = receive_line(socket);
+    const bool is_open = json_is_object(question) && temporary_folder_make(&out, NULL) == 0 &&
+                         open_base(&texts, checked, out.path, subject);
+    while (is_open && json_is_object(question)) {
+        send_line(socket, answer(subject, question));
+        json_decref(question);
+        question = receive_line(socket);
+    }
+    json_decref(question);
+    check_subject_close(subject);
+    temporary_folder_remove(&out);
+    text_pool_fini(&texts);
+}
+
+/* --- in the check ------------------------------------------------------------------------------ */
+
+void peer_start(struct base_peer *peer, const struct options *options)
+{
+    int ends[2];
+    *peer = (struct base_peer){.errors = tmpfile(), .is_gone = true};
+    if (peer->errors == NULL || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
+        return;
+    }
+    (void)fflush(NULL);
+    const pid_t process = fork();
+    if (process == 0) {
+        (void)prctl(PR_SET_PDEATHSIG, SIGTERM);
+        (void)close(ends[0]);
+        (void)dup2(fileno(peer->errors), STDOUT_FILENO);
+        (void)dup2(fileno(peer->errors), STDERR_FILENO);
+        serve(ends[1], options);
+        (void)fflush(NULL);
+        _exit(0);
+    }
+    (void)close(ends[1]);
+    if (process < 0) {
+        (void)close(ends[0]);
+        return;
+    }
+    *peer = (struct base_peer){process, ends[0], peer->errors, false};
+}
+
+/* The workers of the check have copies of the socket, so closing it would not end the peer. */
+void peer_stop(struct base_peer *peer)
+{
+    if (peer->process > 0) {
+        (void)shutdown(peer->socket, SHUT_RDWR);
+        (void)close(peer->socket);
+        while (waitpid(peer->process, NULL, 0) < 0 && errno == EINTR) {
+        }
+    }
+    if (peer->errors != NULL) {
+        (void)fclose(peer->errors);
+    }
+    *peer = (struct base_peer){0};
+}
+
+void peer_ask_build(struct base_peer *peer, bool runs_pilot)
+{
+    if (!peer->is_gone) {
+        send_line(peer->socket, json_pack("{s:b}", "pilot", runs_pilot));
+    }
+}
+
+void peer_ask_failure(struct base_peer *peer, const char *path, const char *id_or_null)
+{
+    struct text_pool texts = {0};
+    if (!peer->is_gone) {
+        send_line(peer->socket,
+                  json_pack("{s:o,s:s*}",
+                            "path",
+                            json_string_nocheck(path_whole(&texts, path)),
+                            "id",
+                            id_or_null));
+    }
+    text_pool_fini(&texts);
+}
+
+json_t *peer_reply(struct base_peer *peer)
+{
+    json_t *reply = peer->is_gone ? NULL : receive_line(peer->socket);
+    peer->is_gone = reply == NULL;
+    return reply;
+}
+
+const char *peer_problem(struct base_peer *peer, struct text_pool *texts)
+{
+    const char *problem = "its process has ended";
+    char line[PROBLEM_SIZE];
+    if (peer->errors != NULL) {
+        rewind(peer->errors);
+    }
+    while (peer->errors != NULL && fgets(line, sizeof line, peer->errors) != NULL) {
+        struct bytes text = words_trim(bytes_of_text(line));
+        problem = words_skip(&text, "sinkproof: ") ? words_printable(texts, text) : problem;
+    }
+    return problem;
+}

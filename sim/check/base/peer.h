@@ -1,0 +1,36 @@
+/* The process that runs the base beside a check. It needs to be one of its own, because a worker has its own working
+ * directory and namespaces, and a plugin may have the same symbols. It starts the base when it is first asked. */
+#ifndef SIM_CHECK_BASE_PEER_H
+#define SIM_CHECK_BASE_PEER_H
+
+#include "sim/check/base/ledger.h"
+
+#include <stdio.h>
+#include <sys/types.h>
+
+/* Zeroed, there is none. */
+struct base_peer {
+    pid_t process;
+    int socket;
+    FILE *errors;
+    bool is_gone; /* read */
+};
+
+/* Call before the check opens its own subject. */
+void peer_start(struct base_peer *peer, const struct options *options);
+void peer_stop(struct base_peer *peer);
+
+/* The reply has the `digests` of pilot_continue, and says whether the base `takes_rows` without faults, `is_stateless`, and
+ * `guards_mode`: it refuses checkpoints in AT_LEAST_ONCE mode. */
+void peer_ask_build(struct base_peer *peer, bool runs_pilot);
+
+/* The reply has the `trace` of a saved failure on the base, and whether that `has` the finding too. */
+void peer_ask_failure(struct base_peer *peer, const char *path, const char *id_or_null);
+
+/* Wait for the reply, which the caller owns. NULL if the base cannot be run. */
+json_t *peer_reply(struct base_peer *peer);
+
+/* What the base printed last. */
+const char *peer_problem(struct base_peer *peer, struct text_pool *texts);
+
+#endif

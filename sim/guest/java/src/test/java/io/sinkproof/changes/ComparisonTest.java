@@ -1,0 +1,89 @@
+package io.sinkproof.changes;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class ComparisonTest {
+  private static final String SOURCE =
+      """
+      class Writer {
+        int write(int rows, int limit) {
+          int sent = 0;
+          if (rows > limit) {
+            sent = Util.half(rows);
+            System.gc();
+          }
+          Runnable later = () -> System.exit(1);
+          return sent + rows;
+        }
+      }
+      class Util {
+        static int half(int n) { return n / 2; }
+        static int twice(int n) { return n * 2; }
+      }
+      class Reader { int read() { return Util.twice(3); } }
+      """;
+
+  @TempDir private Path folder;
+
+  private String compiled(String source) throws IOException {
+    Path build = Files.createTempDirectory(folder, "build");
+    Path file = Files.writeString(build.resolve("Writer.java"), source);
+    assertEquals(
+        0,
+        ToolProvider.getSystemJavaCompiler()
+            .run(null, null, null, "-g", "-proc:none", "-cp", build.toString(), file.toString()));
+    return build.toString();
+  }
+
+  private List<?> after(String old, String now, String key) throws IOException {
+    var found = Comparison.of("flink", compiled(SOURCE), compiled(SOURCE.replace(old, now)));
+    return ((List<?>) found.get("methods")).stream().map(it -> ((Map<?, ?>) it).get(key)).toList();
+  }
+
+  @Test
+  void commentsAndNamesOfVariablesAreNoChange() throws IOException {
+    assertEquals(List.of(), after("class Writer", "// More.\nclass Writer", "lines"));
+    assertEquals(List.of(), after("sent", "count", "lines"));
+  }
+
+  @Test
+  void aNewVariableOrLambdaLeavesLaterLinesAlone() throws IOException {
+    String more = "Runnable first = () -> System.gc(); int sent = 0;";
+    assertEquals(List.of(List.of(3), List.of(3)), after("int sent = 0;", more, "lines"));
+  }
+
+  @Test
+  void aChangedConditionTakesItsBranchesAlong() throws IOException {
+    assertEquals(List.of(List.of(4, 5, 8)), after("rows > limit", "rows >= limit", "lines"));
+  }
+
+  @Test
+  void anotherVariableIsAChange() throws IOException {
+    assertEquals(List.of(List.of(9)), after("sent + rows", "sent + limit", "lines"));
+  }
+
+  @Test
+  void aRemovedStatementIsInItsOwnBranch() throws IOException {
+    assertEquals(List.of(List.of(5)), after("System.gc();", "", "lines"));
+  }
+
+  @Test
+  void aStaticMethodIsReachedOnlyThroughItsCallers() throws IOException {
+    assertEquals(List.of(List.of("Writer")), after("n / 2", "n / 3", "words"));
+    assertEquals(List.of(List.of("Reader")), after("n * 2", "n * 3", "words"));
+  }
+
+  @Test
+  void aModifierChangesTheWholeClass() throws IOException {
+    assertEquals(List.of(List.of()), after("int write", "synchronized int write", "lines"));
+  }
+}
