@@ -34,10 +34,14 @@ static void refuse(struct storage *state,
     replies->items[replies->count - 1].status.causes[0].reason = (uint16_t)reason;
 }
 
+static bool is_part_number(int64_t number)
+{
+    return number >= 1 && number <= S3_PARTS_MAX;
+}
+
 static struct part *part_at(struct storage *state, struct s3_upload *upload, int64_t number)
 {
-    CHECK(number >= 1);
-    CHECK(number <= S3_PARTS_MAX); /* the front end refuses any other */
+    CHECK(is_part_number(number));
     return arena_array_at(
         &upload->parts, state->env.world->arena, (uint32_t)number, sizeof(struct part));
 }
@@ -78,7 +82,9 @@ static void put_part(struct storage *state,
     const struct bytes data = write->checksummed_data->content;
     uint8_t md5[MD5_SIZE];
     md5_of(data, md5);
-    if (write->md5_hash.size > 0 && !bytes_equal(write->md5_hash, (struct bytes){md5, MD5_SIZE})) {
+    if (!is_part_number(write->write_offset) ||
+        (write->md5_hash.size > 0 &&
+         !bytes_equal(write->md5_hash, (struct bytes){md5, MD5_SIZE}))) {
         storage_refuse(state, request, PORT_INVALID_ARGUMENT, replies);
         return;
     }
@@ -119,6 +125,9 @@ flaw_of(struct storage *state, struct s3_upload *upload, struct port_list list)
     }
     for (uint32_t i = 0; i < list.count && flaw == S3_REASON_NONE; i++) {
         const struct storage_get_object_request *listed = list.items[i];
+        if (!is_part_number(listed->generation) || listed->if_generation_match == NULL) {
+            return S3_INVALID_PART;
+        }
         const struct part *part = part_at(state, upload, listed->generation);
         if (!part->is_there || s3_version(part->md5) != listed->if_generation_match->value) {
             flaw = S3_INVALID_PART;

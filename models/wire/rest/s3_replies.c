@@ -128,7 +128,8 @@ static void put_element(struct reply *reply, const char *tag, const char *text)
 static void put_name(struct reply *reply, const char *tag, struct bytes name)
 {
     put(reply, text_format(reply->scratch, "<%s>", tag));
-    for (const uint8_t *at = name.data; at < name.data + name.size; at++) {
+    for (size_t i = 0; i < name.size; i++) {
+        const uint8_t *at = &name.data[i];
         if (reply->encodes_names && isalnum(*at) == 0 && strchr("/-_.", *at) == NULL) {
             put(reply, text_format(reply->scratch, "%%%02X", *at));
         } else if (*at < ' ' || strchr("<>&", *at) != NULL) {

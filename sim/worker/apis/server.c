@@ -404,6 +404,14 @@ static struct bytes handle(struct server_pool *pool, struct text_pool *texts, st
                                       "%s got sinkproof's usual response; --setup can give another",
                                       words_printable(texts, call.name)));
     }
+    if (call.role == API_SEEMS_TO_READ) {
+        trial_record_note(
+            &server->worker->trial_record,
+            text_format(
+                texts,
+                "%s was taken for a look-up; if it has an effect, give it `read: false` in --setup",
+                words_printable(texts, call.name)));
+    }
     if (!api_role_writes(call.role)) {
         return http1_with_headers(
             texts, respond_to_read(server, texts, &call), HTTP_READS_HEADER ": true\r\n");

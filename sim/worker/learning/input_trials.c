@@ -170,7 +170,8 @@ void input_trials_run(const struct learning *learning)
         measure_batch(learning);
     }
     announce(learning);
-    terms->allows_repeats = guarantee == NULL || strcmp(guarantee, "at-least-once") == 0;
+    terms->allows_repeats = terms->mixed_guarantee_or_null == NULL &&
+                            (guarantee == NULL || strcmp(guarantee, "at-least-once") == 0);
     if (!terms->allows_repeats && !trial_must_stop(learning)) {
         try_repeats(learning);
     }
