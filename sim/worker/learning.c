@@ -167,9 +167,10 @@ enum status worker_learn(struct worker *worker, const struct worker_flags *flags
         return STATUS_USAGE;
     }
     if (problem != NULL) {
-        complain("%s: %s%s%s",
+        complain("%s: %s%s%s%s",
                  worker->hosted->name,
                  problem,
+                 database_needs_dialect(problem),
                  database_needs_advice(worker),
                  refusal_save_output(&learning));
         return STATUS_USAGE;

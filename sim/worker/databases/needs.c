@@ -118,6 +118,14 @@ const char *database_needs_advice(const struct worker *worker)
     return lines;
 }
 
+const char *database_needs_dialect(const char *problem)
+{
+    return strstr(problem, "error 1064") != NULL && strstr(problem, "MariaDB") != NULL
+               ? "\n  install: MariaDB stood in for MySQL; if that statement is valid in MySQL, "
+                 "put MySQL's mysqld on the PATH"
+               : "";
+}
+
 /* A history was recorded with its servers, and needs none. */
 const char *database_needs_refusal(const struct worker *worker)
 {

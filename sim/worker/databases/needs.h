@@ -10,6 +10,8 @@ bool database_needs_learn(const struct learning *learning);
 
 /* Lines for a refusal, each after a newline: how to install the servers that were missed. May be empty. */
 const char *database_needs_advice(const struct worker *worker);
+/* The same for a refusal that quotes a syntax error of MariaDB. */
+const char *database_needs_dialect(const char *problem);
 
 /* After each trial run: see whether a write was acknowledged weakly. */
 void database_needs_see_writes(struct worker *worker, const struct world *world);

@@ -279,23 +279,22 @@ static void add_job_elsewhere(struct inquiry *inquiry)
     struct diagnosis *diagnosis = &inquiry->diagnosis;
     const uint32_t lookup = diagnosis->request;
     if (lookup == NO_POSITION || !trace_is_call(run, lookup, "GetJob") ||
+        strstr(trace_message(run, lookup)->text, "location=") != NULL ||
         trace_entry(run, diagnosis->position)->code != PORT_NOT_FOUND) {
         return;
     }
     for (uint32_t at = lookup; at-- > 0;) {
-        const uint32_t response =
+        const bool is_same_job =
             trace_is_call(run, at, "InsertJob") &&
-                    trace_message(run, at)->job == trace_message(run, lookup)->job
-                ? inquiry_response(inquiry, at)
-                : NO_POSITION;
+            (trace_message(run, lookup)->record_count == 0 || shares_record(run, lookup, at));
+        const uint32_t response = is_same_job ? inquiry_response(inquiry, at) : NO_POSITION;
         if (response != NO_POSITION && trace_entry(run, response)->code == PORT_ALREADY_EXISTS) {
             inquiry_show(inquiry, response);
-            diagnosis->why_or_null =
-                text_format(run->texts,
-                            "request %" PRIu32
-                            " was told that this job exists, but GetJob looks in another location; "
-                            "a job on a regional dataset is found only if GetJob has its location",
-                            trace_entry(run, at)->request);
+            diagnosis->why_or_null = text_format(
+                run->texts,
+                "request %" PRIu32 " was told that the job exists, but GetJob has no location; "
+                "a job on a regional dataset is found only with that",
+                trace_entry(run, at)->request);
             diagnosis->remedy = REMEDY_NONE;
             return;
         }
