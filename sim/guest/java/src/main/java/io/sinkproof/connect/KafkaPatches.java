@@ -7,6 +7,7 @@ import static org.objectweb.asm.Opcodes.DUP;
 import static org.objectweb.asm.Opcodes.INVOKESTATIC;
 import static org.objectweb.asm.Opcodes.NEW;
 
+import io.sinkproof.jvm.MethodPatch;
 import io.sinkproof.jvm.Refusal;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,9 +18,6 @@ import java.util.List;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
 
 /** Puts {@link Hooks} in the places where Kafka's worker would talk to a broker. */
@@ -89,20 +87,14 @@ final class KafkaPatches implements ClassFileTransformer {
     if (name == null || !List.of(BUILDER, LOOP, LOG, LETTERS).contains(name)) {
       return null;
     }
-    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-    ClassVisitor visitor =
-        new ClassVisitor(ASM9, writer) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String method, String type, String signature, String[] thrown) {
-            MethodVisitor code = super.visitMethod(access, method, type, signature, thrown);
-            return name.equals(LOOP)
-                ? new LoggerWrapper(code)
-                : new Redirector(code, name.equals(LOG) && method.equals("report"));
-          }
-        };
-    new ClassReader(bytes).accept(visitor, 0);
-    return writer.toByteArray();
+    return new MethodPatch() {
+      @Override
+      protected MethodVisitor patch(MethodVisitor code, int access, String method, String type) {
+        return name.equals(LOOP)
+            ? new LoggerWrapper(code)
+            : new Redirector(code, name.equals(LOG) && method.equals("report"));
+      }
+    }.apply(bytes);
   }
 
   private static final class LoggerWrapper extends MethodVisitor {

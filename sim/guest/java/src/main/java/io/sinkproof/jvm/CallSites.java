@@ -11,9 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
@@ -96,19 +93,13 @@ final class CallSites implements ClassFileTransformer {
     if (!isSocket && (name == null || !name.endsWith(CHANNEL))) {
       return null;
     }
-    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-    ClassVisitor visitor =
-        new ClassVisitor(Opcodes.ASM9, writer) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String method, String type, String signature, String[] thrown) {
-            MethodVisitor code = super.visitMethod(access, method, type, signature, thrown);
-            boolean sends = method.concat(type).startsWith(isSocket ? "write([BII" : "newCall(");
-            return sends ? new Reporter(code, isSocket) : code;
-          }
-        };
-    new ClassReader(bytes).accept(visitor, 0);
-    return writer.toByteArray();
+    return new MethodPatch() {
+      @Override
+      protected MethodVisitor patch(MethodVisitor code, int access, String method, String type) {
+        boolean sends = method.concat(type).startsWith(isSocket ? "write([BII" : "newCall(");
+        return sends ? new Reporter(code, isSocket) : code;
+      }
+    }.apply(bytes);
   }
 
   /** Inserts {@code see(this.parent)} or {@code see(method)}. */

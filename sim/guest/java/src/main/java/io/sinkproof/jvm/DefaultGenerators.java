@@ -2,9 +2,6 @@ package io.sinkproof.jvm;
 
 import java.lang.instrument.ClassFileTransformer;
 import java.security.ProtectionDomain;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
@@ -21,18 +18,12 @@ final class DefaultGenerators implements ClassFileTransformer {
         || !(name.startsWith("jdk/random/") || name.startsWith("jdk/internal/random/"))) {
       return null;
     }
-    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-    ClassVisitor visitor =
-        new ClassVisitor(Opcodes.ASM9, writer) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String method, String type, String signature, String[] thrown) {
-            MethodVisitor code = super.visitMethod(access, method, type, signature, thrown);
-            return method.equals("<init>") && type.equals("()V") ? new Seeder(code) : code;
-          }
-        };
-    new ClassReader(bytes).accept(visitor, 0);
-    return writer.toByteArray();
+    return new MethodPatch() {
+      @Override
+      protected MethodVisitor patch(MethodVisitor code, int access, String method, String type) {
+        return method.equals("<init>") && type.equals("()V") ? new Seeder(code) : code;
+      }
+    }.apply(bytes);
   }
 
   private static final class Seeder extends MethodVisitor {

@@ -13,9 +13,6 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.locks.LockSupport;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Label;
 import org.objectweb.asm.MethodVisitor;
 
@@ -69,18 +66,12 @@ final class FrozenThreads implements ClassFileTransformer {
     if (owner != LockSupport.class) {
       return null;
     }
-    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-    ClassVisitor visitor =
-        new ClassVisitor(ASM9, writer) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String method, String type, String signature, String[] thrown) {
-            MethodVisitor code = super.visitMethod(access, method, type, signature, thrown);
-            return method.equals("parkNanos") ? new Guard(code) : code;
-          }
-        };
-    new ClassReader(bytes).accept(visitor, 0);
-    return writer.toByteArray();
+    return new MethodPatch() {
+      @Override
+      protected MethodVisitor patch(MethodVisitor code, int access, String method, String type) {
+        return method.equals("parkNanos") ? new Guard(code) : code;
+      }
+    }.apply(bytes);
   }
 
   /** Inserts {@code if (parkIfFrozen()) return}. */

@@ -18,8 +18,6 @@ import java.net.Socket;
 import java.security.ProtectionDomain;
 import java.util.Random;
 import java.util.function.Function;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Type;
@@ -73,20 +71,14 @@ final class RoutePatcher implements ClassFileTransformer {
   }
 
   private static byte[] patched(Site site, byte[] bytes) {
-    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-    ClassVisitor visitor =
-        new ClassVisitor(ASM9, writer) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String method, String type, String signature, String[] thrown) {
-            MethodVisitor code = super.visitMethod(access, method, type, signature, thrown);
-            return (method + type).startsWith(site.methodStart())
-                ? new Router(code, Type.getArgumentTypes(type)[0])
-                : code;
-          }
-        };
-    new ClassReader(bytes).accept(visitor, 0);
-    return writer.toByteArray();
+    return new MethodPatch() {
+      @Override
+      protected MethodVisitor patch(MethodVisitor code, int access, String method, String type) {
+        return (method + type).startsWith(site.methodStart())
+            ? new Router(code, Type.getArgumentTypes(type)[0])
+            : code;
+      }
+    }.apply(bytes);
   }
 
   /** Inserts {@code address = (TYPE) Routes.route(address)}. */

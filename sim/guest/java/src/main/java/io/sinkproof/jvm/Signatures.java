@@ -7,9 +7,6 @@ import java.security.interfaces.RSAPrivateCrtKey;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.Label;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
@@ -56,18 +53,12 @@ final class Signatures implements ClassFileTransformer {
     if (!CORE.equals(name)) {
       return null;
     }
-    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-    ClassVisitor visitor =
-        new ClassVisitor(Opcodes.ASM9, writer) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String method, String type, String signature, String[] thrown) {
-            MethodVisitor code = super.visitMethod(access, method, type, signature, thrown);
-            return method.concat(type).equals(SIGN) ? new Shortcut(code) : code;
-          }
-        };
-    new ClassReader(bytes).accept(visitor, 0);
-    return writer.toByteArray();
+    return new MethodPatch() {
+      @Override
+      protected MethodVisitor patch(MethodVisitor code, int access, String method, String type) {
+        return method.concat(type).equals(SIGN) ? new Shortcut(code) : code;
+      }
+    }.apply(bytes);
   }
 
   /** Inserts {@code if (sign(padded, key) instanceof byte[] result) return result}. */

@@ -10,9 +10,6 @@ import static org.objectweb.asm.Opcodes.INVOKESTATIC;
 import java.lang.instrument.ClassFileTransformer;
 import java.security.ProtectionDomain;
 import java.util.Map;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
 
 /** Makes the methods of client libraries report to {@link WorkerCalls}. */
@@ -60,19 +57,13 @@ final class WorkerCallPatcher implements ClassFileTransformer {
     if (roles == null || !canSeeAgent(loader)) {
       return null;
     }
-    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-    ClassVisitor visitor =
-        new ClassVisitor(ASM9, writer) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String method, String type, String signature, String[] thrown) {
-            MethodVisitor code = super.visitMethod(access, method, type, signature, thrown);
-            boolean isPublic = (access & (ACC_PUBLIC | ACC_STATIC)) == ACC_PUBLIC;
-            return isPublic && roles.containsKey(method) ? new Note(roles.get(method), code) : code;
-          }
-        };
-    new ClassReader(bytes).accept(visitor, 0);
-    return writer.toByteArray();
+    return new MethodPatch() {
+      @Override
+      protected MethodVisitor patch(MethodVisitor code, int access, String method, String type) {
+        boolean isPublic = (access & (ACC_PUBLIC | ACC_STATIC)) == ACC_PUBLIC;
+        return isPublic && roles.containsKey(method) ? new Note(roles.get(method), code) : code;
+      }
+    }.apply(bytes);
   }
 
   private static boolean canSeeAgent(ClassLoader loader) {

@@ -7,11 +7,9 @@ import static org.objectweb.asm.Opcodes.ICONST_0;
 import static org.objectweb.asm.Opcodes.IRETURN;
 import static org.objectweb.asm.Opcodes.POP;
 
+import io.sinkproof.jvm.MethodPatch;
 import java.lang.instrument.ClassFileTransformer;
 import java.security.ProtectionDomain;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.FieldVisitor;
 import org.objectweb.asm.MethodVisitor;
 
@@ -30,36 +28,30 @@ public final class BigtableQuirks implements ClassFileTransformer {
       return null;
     }
     String noop = name.substring(0, name.lastIndexOf('/')) + "/metrics/NoopMetricsProvider";
-    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-    ClassVisitor visitor =
-        new ClassVisitor(ASM9, writer) {
-          private String disabledType; // Only some versions have that field.
+    return new MethodPatch() {
+      private String disabledType; // Only some versions have that field.
 
-          @Override
-          public FieldVisitor visitField(
-              int access, String field, String type, String signature, Object value) {
-            disabledType = field.equals(DISABLED) ? type : disabledType;
-            return super.visitField(access, field, type, signature, value);
-          }
+      @Override
+      public FieldVisitor visitField(
+          int access, String field, String type, String signature, Object value) {
+        disabledType = field.equals(DISABLED) ? type : disabledType;
+        return super.visitField(access, field, type, signature, value);
+      }
 
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String method, String type, String signature, String[] thrown) {
-            MethodVisitor code = super.visitMethod(access, method, type, signature, thrown);
-            if (method.equals("getMetricsProvider")) {
-              return returning(
-                  code, () -> code.visitFieldInsn(GETSTATIC, noop, "INSTANCE", "L" + noop + ";"));
-            }
-            if (method.equals("getInternalMetricsProvider") && disabledType != null) {
-              return returning(
-                  code, () -> code.visitFieldInsn(GETSTATIC, name, DISABLED, disabledType));
-            }
-            boolean isFlag = method.equals("areInternalMetricsEnabled");
-            return isFlag ? returning(code, () -> code.visitInsn(ICONST_0)) : code;
-          }
-        };
-    new ClassReader(bytes).accept(visitor, 0);
-    return writer.toByteArray();
+      @Override
+      protected MethodVisitor patch(MethodVisitor code, int access, String method, String type) {
+        if (method.equals("getMetricsProvider")) {
+          return returning(
+              code, () -> code.visitFieldInsn(GETSTATIC, noop, "INSTANCE", "L" + noop + ";"));
+        }
+        if (method.equals("getInternalMetricsProvider") && disabledType != null) {
+          return returning(
+              code, () -> code.visitFieldInsn(GETSTATIC, name, DISABLED, disabledType));
+        }
+        boolean isFlag = method.equals("areInternalMetricsEnabled");
+        return isFlag ? returning(code, () -> code.visitInsn(ICONST_0)) : code;
+      }
+    }.apply(bytes);
   }
 
   /** Replaces a method's result with the value that {@code push} loads. */

@@ -3,11 +3,9 @@ package io.sinkproof.jvm.quirks;
 import static org.objectweb.asm.Opcodes.ASM9;
 import static org.objectweb.asm.Opcodes.POP;
 
+import io.sinkproof.jvm.MethodPatch;
 import java.lang.instrument.ClassFileTransformer;
 import java.security.ProtectionDomain;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
 
 /**
@@ -23,17 +21,12 @@ public final class KafkaMetricTimer implements ClassFileTransformer {
     if (!WRITER.equals(name)) {
       return null;
     }
-    ClassWriter writer = new ClassWriter(0);
-    ClassVisitor visitor =
-        new ClassVisitor(ASM9, writer) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String method, String type, String signature, String[] thrown) {
-            return new CallRemover(super.visitMethod(access, method, type, signature, thrown));
-          }
-        };
-    new ClassReader(bytes).accept(visitor, 0);
-    return writer.toByteArray();
+    return new MethodPatch() {
+      @Override
+      protected MethodVisitor patch(MethodVisitor code, int access, String method, String type) {
+        return new CallRemover(code);
+      }
+    }.apply(bytes);
   }
 
   private static final class CallRemover extends MethodVisitor {

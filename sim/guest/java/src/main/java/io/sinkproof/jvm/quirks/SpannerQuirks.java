@@ -1,16 +1,13 @@
 package io.sinkproof.jvm.quirks;
 
 import static org.objectweb.asm.Opcodes.ARETURN;
-import static org.objectweb.asm.Opcodes.ASM9;
 import static org.objectweb.asm.Opcodes.ICONST_0;
 import static org.objectweb.asm.Opcodes.IRETURN;
 
+import io.sinkproof.jvm.MethodPatch;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.reflect.Field;
 import java.security.ProtectionDomain;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
 
 /**
@@ -26,24 +23,18 @@ public final class SpannerQuirks implements ClassFileTransformer {
     if (name == null || !name.contains("/spanner/BuiltIn") || !name.endsWith("MetricsProvider")) {
       return null;
     }
-    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-    ClassVisitor visitor =
-        new ClassVisitor(ASM9, writer) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String method, String type, String signature, String[] thrown) {
-            MethodVisitor code = super.visitMethod(access, method, type, signature, thrown);
-            return switch (method + type) {
-              case "quickCheckIsRunningOnGcp()Z" ->
-                  replace(code, IRETURN, () -> code.visitInsn(ICONST_0));
-              case "detectClientLocation()Ljava/lang/String;" ->
-                  replace(code, ARETURN, () -> code.visitLdcInsn("global"));
-              default -> code;
-            };
-          }
+    return new MethodPatch() {
+      @Override
+      protected MethodVisitor patch(MethodVisitor code, int access, String method, String type) {
+        return switch (method + type) {
+          case "quickCheckIsRunningOnGcp()Z" ->
+              replace(code, IRETURN, () -> code.visitInsn(ICONST_0));
+          case "detectClientLocation()Ljava/lang/String;" ->
+              replace(code, ARETURN, () -> code.visitLdcInsn("global"));
+          default -> code;
         };
-    new ClassReader(bytes).accept(visitor, 0);
-    return writer.toByteArray();
+      }
+    }.apply(bytes);
   }
 
   /**

@@ -2,13 +2,10 @@ package io.sinkproof.jvm.quirks;
 
 import static org.objectweb.asm.Opcodes.ACONST_NULL;
 import static org.objectweb.asm.Opcodes.ARETURN;
-import static org.objectweb.asm.Opcodes.ASM9;
 
+import io.sinkproof.jvm.MethodPatch;
 import java.lang.instrument.ClassFileTransformer;
 import java.security.ProtectionDomain;
-import org.objectweb.asm.ClassReader;
-import org.objectweb.asm.ClassVisitor;
-import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
 
 /**
@@ -22,19 +19,13 @@ public final class TrustStoreQuirks implements ClassFileTransformer {
     if (name == null || !name.endsWith("/api/client/googleapis/GoogleUtils")) {
       return null;
     }
-    ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
-    ClassVisitor visitor =
-        new ClassVisitor(ASM9, writer) {
-          @Override
-          public MethodVisitor visitMethod(
-              int access, String method, String type, String signature, String[] thrown) {
-            MethodVisitor code = super.visitMethod(access, method, type, signature, thrown);
-            return method.equals("getCertificateTrustStore")
-                ? SpannerQuirks.replace(code, ARETURN, () -> code.visitInsn(ACONST_NULL))
-                : code;
-          }
-        };
-    new ClassReader(bytes).accept(visitor, 0);
-    return writer.toByteArray();
+    return new MethodPatch() {
+      @Override
+      protected MethodVisitor patch(MethodVisitor code, int access, String method, String type) {
+        return method.equals("getCertificateTrustStore")
+            ? SpannerQuirks.replace(code, ARETURN, () -> code.visitInsn(ACONST_NULL))
+            : code;
+      }
+    }.apply(bytes);
   }
 }
