@@ -31,6 +31,11 @@ static const char *const variables[][2] = {
     {"ALL_PROXY", NULL},
     {"GOOGLE_APPLICATION_CREDENTIALS", NULL},
     {"GOOGLE_SPANNER_ENABLE_DIRECT_ACCESS", NULL},
+    {"AWS_PROFILE", NULL},
+    {"AWS_SESSION_TOKEN", NULL},
+    {"AWS_ACCESS_KEY_ID", "MADEUPKEYID"},
+    {"AWS_SECRET_ACCESS_KEY", "made-up-key-of-aws"},
+    {"AWS_EC2_METADATA_DISABLED", "true"},
     {"CLOUDSDK_CONFIG", "/nonexistent"},
     {"NO_GCE_CHECK", "true"},
     {"GCE_METADATA_HOST", "127.0.0.1:1"},
@@ -61,8 +66,17 @@ static bool map_id(const char *path, unsigned id)
     return write_text(open(path, O_WRONLY | O_CLOEXEC), line);
 }
 
+/* What does not fit into a receiver's buffer waits for the kernel's timers, which follow real time.
+ * A container may forbid this setting, and large responses are then only slower. */
+static void enlarge_receive_buffers(void)
+{
+    (void)write_text(open("/proc/sys/net/ipv4/tcp_rmem", O_WRONLY | O_CLOEXEC),
+                     "4096 67108864 67108864");
+}
+
 static bool start_loopback(void)
 {
+    enlarge_receive_buffers();
     struct ifreq request = {.ifr_name = "lo", .ifr_flags = IFF_UP | IFF_LOOPBACK | IFF_RUNNING};
     const int any = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     const bool is_up = any >= 0 && ioctl(any, SIOCSIFFLAGS, &request) == 0;
@@ -105,6 +119,7 @@ void offline_set_variables(void)
                                        : setenv(variables[i][0], variables[i][1], 1));
     }
     (void)setenv("GOOGLE_CLOUD_PROJECT", "p", 0);
+    (void)setenv("AWS_REGION", "us-east-1", 0);
     /* NOLINTEND(concurrency-mt-unsafe) */
 }
 

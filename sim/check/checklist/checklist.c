@@ -1,7 +1,9 @@
 #include "sim/check/checklist/checklist.h"
 
 #include "scenarios/read/contracts/descriptor.h"
+#include "sim/check/base/ledger.h"
 #include "sim/check/checklist/breadth.h"
+#include "sim/check/checklist/load.h"
 #include "sim/check/checklist/reactions.h"
 #include "sim/check/checklist/recovery.h"
 #include "sim/check/generator/worker_rules.h"
@@ -32,6 +34,7 @@
 
 static_assert(sizeof(struct sighting) <= STAGE_DATA_MAX, "it is the data of a probe");
 static_assert(ODD_PARTS_KEPT_MAX + THRESHOLDS_KEPT_MAX <= KEPT_INPUTS_MAX, "all are kept");
+static_assert(LOAD_JOBS_MAX <= KEPT_INPUTS_MAX, "a worker has these in their place");
 
 /* What is done between the cells, in this order. */
 enum interlude {
@@ -146,6 +149,12 @@ static bool take_job(void *context, uint64_t index, const struct stage_outcome *
     if (!checklist->is_broken && outcome->summary->finding_count == 0 &&
         outcome->verdict != RUN_LIMIT && outcome->verdict != RUN_REFUSED &&
         outcome->end == RUN_END_COMPLETE) {
+        if (job->load == LOAD_BACKLOG && checklist->quick_budget == 0) {
+            checklist->kept_count += load_list_jobs(&checklist->cells,
+                                                    job,
+                                                    outcome->data,
+                                                    &checklist->kept_jobs[checklist->kept_count]);
+        }
         cells_add_of_job(&checklist->cells, job, outcome->data);
         recovery_see_job(&checklist->recovery, &checklist->cells, job, outcome->data);
     }
@@ -504,10 +513,25 @@ uint64_t checklist_runs_left(const struct checklist *checklist)
            checklist->cells_taken;
 }
 
+/* With --base, no cell whose call passes through the change is left to the optional part of the budget. */
+static void favour_change(struct checklist *checklist)
+{
+    const struct change_ledger *ledger =
+        checklist->stages->generator->session->options->ledger_or_null;
+    for (uint32_t i = 0; ledger != NULL && i < cells_count(&checklist->cells); i++) {
+        struct cell *cell = cells_at(&checklist->cells, i);
+        if (cell->rank > RANK_SITES && cell->site_or_null != NULL &&
+            change_has_frame(&ledger->change, cell->site_or_null->label.text)) {
+            cell->rank = RANK_SITES;
+        }
+    }
+}
+
 /* Under a time limit, a verdict comes before anything else. No budget may withhold it. */
 static void order_cells(struct checklist *checklist)
 {
     cells_add_late(&checklist->cells);
+    favour_change(checklist);
     if (checklist->quick_budget > 0) {
         const uint32_t taken = checklist->cells_taken;
         checklist->reserved =

@@ -83,7 +83,23 @@ def _grpc(arguments: tuple[Any, ...], _: dict[str, Any]) -> None:
     _record(arguments[0]._method.decode(), _frames())
 
 
+def _is_standard(code: CodeType) -> bool:
+    path = code.co_filename
+    return path == __file__ or (path.startswith(_PLATFORM) and not _PACKAGE.match(path))
+
+
+@functools.cache
+def _record_client(code: CodeType) -> None:
+    _record("client", [_words(code, code.co_firstlineno)])
+
+
 def _http(arguments: tuple[Any, ...], _: dict[str, Any]) -> None:
+    # A file whose functions call each other and then http.client, for another file, is a client.
+    above = list(itertools.dropwhile(_is_standard, (frame.f_code for frame in _stack())))
+    paths = [code.co_filename for code in above]
+    own = {path for path in paths if _package_of(path) == ""}
+    if len(own) > 1 and paths[0] in own and paths[0] == paths[1]:
+        _record_client(above[0])
     _record(arguments[2].partition("?")[0], _frames())
 
 
@@ -162,6 +178,21 @@ def _function(arguments: tuple[Any, ...], _: dict[str, Any]) -> None:
     _record_handler(getattr(arguments[1], arguments[2]))
 
 
+def _patch_psycopg2(module: ModuleType) -> None:
+    """Its cursor is a class in C that its connections make, so they get a subclass by default."""
+    base, connect = module.extensions.cursor, module.connect
+    members = {name: _noting(getattr(base, name), _execute) for name in ("execute", "executemany")}
+    cursor = type(base.__name__, (base,), {**members, "__module__": base.__module__})
+
+    @functools.wraps(connect)
+    def connect_with_cursor(*arguments: Any, **keywords: Any) -> Any:
+        connection = connect(*arguments, **keywords)
+        connection.cursor_factory = connection.cursor_factory or cursor
+        return connection
+
+    vars(module)["connect"] = connect_with_cursor
+
+
 _GRPC_CALLS = [
     f"{request}{response}MultiCallable.{method}"
     for request in ("Unary", "Stream")
@@ -209,6 +240,8 @@ _NOTES: dict[str, dict[str, _Note]] = {
     },
     "psycopg": {"Cursor.execute": _execute, "Cursor.executemany": _execute},
     "psycopg.cursor_async": {"AsyncCursor.execute": _execute, "AsyncCursor.executemany": _execute},
+    "psycopg2": {},
+    "psycopg2.extras": {"DictCursor.execute": _execute, "RealDictCursor.execute": _execute},
     "asyncpg.connection": {f"Connection.{name}": _execute for name in _ASYNCPG_CALLS},
     "pymysql.cursors": {"Cursor.execute": _execute},
     "redis.client": {"Redis.execute_command": _execute, "Pipeline.execute_command": _execute},
@@ -237,6 +270,8 @@ def _noting(function: Callable[..., Any], note: _Note) -> Callable[..., Any]:
 
 
 def _patch(module: ModuleType, module_name: str) -> None:
+    if module_name == "psycopg2":
+        _patch_psycopg2(module)
     for path, note in _NOTES[module_name].items():
         kind, _, name = path.rpartition(".")
         owner: Any = getattr(module, kind, None) if kind else module
