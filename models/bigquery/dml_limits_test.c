@@ -3,7 +3,6 @@
  * link: models/bigquery/queries_testkit models/bigquery/jobs_testkit models/bigquery/streams_testkit
  * link: models/clause_testkit models/model_testkit
  */
-#include "models/bigquery/job_reasons.h"
 #include "models/bigquery/queries_testkit.h"
 #include "models/bigquery/streams_testkit.h"
 #include "models/clause_testkit.h"

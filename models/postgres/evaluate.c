@@ -1,5 +1,4 @@
 /* Evaluates expressions, with SQL's three-valued logic. */
-#include "models/postgres/numbers.h"
 #include "models/postgres/sql.h"
 #include "models/values/decimal.h"
 #include "sinks/base/digest.h"

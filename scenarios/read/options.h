@@ -52,7 +52,6 @@ struct options {
     const char *baseline;
     const char *accept;
     const char *plots;
-    const char *searches;
     const char *markdown;
     const char *html;
     const char *coverage;

@@ -3,7 +3,6 @@
 #include "models/wire/decompress.h"
 #include "sim/os/files.h"
 #include "sim/os/text.h"
-#include "sinks/base/units.h"
 
 #include <errno.h>
 #include <iconv.h>

@@ -148,44 +148,6 @@ static void gnuplot_draws_where_it_is_there(void **state)
     assert_string_equal(workshop->output, "");
 }
 
-/* --- runs to kill ------------------------------------------------------------------------------ */
-
-static void the_table_of_the_searches_is_drawn(void **state)
-{
-    struct workshop *workshop = *state;
-    workshop_write(workshop,
-                   "t.txt",
-                   "mutant     seeds      pct  explore  fewest runs\n"
-                   "m-a            1        4        2  seeds\n"
-                   "m-b            7        -        -  seeds\n"
-                   "mutant     seeds      pct  explore  fewest runs\n"
-                   "m-c            1        3        9  seeds\n"
-                   "fewest runs: seeds 3, pct 0, explore 0; found by none: 0\n");
-    workshop_must(workshop, WITHOUT_GNUPLOT "\"$SINKPROOF\" mutants --searches t.txt --plots p", 0);
-    workshop_must(workshop, "grep -v '^#' p/runs-to-kill.tsv | grep . | tr '\\t\\n' ' ;'", 0);
-    assert_string_equal(workshop->output, "1 1 0;1 1 2;1 7 3;2 3 0;2 3 1;2 4 2;3 2 0;3 2 1;3 9 2;");
-    workshop_must(workshop, "grep -c 'pct: 2 of 3 killed' p/runs-to-kill.tsv", 0);
-}
-
-static void what_is_no_table_is_status_2(void **state)
-{
-    struct workshop *workshop = *state;
-    static const char *const texts[] = {
-        "",
-        "words\n",
-        "mutant seeds\nm-a\n",
-        "mutant seeds\nm-a x\n",
-        "mutant a b c d e f g\nm-a 1 1 1 1 1 1 1\n",
-    };
-    for (size_t i = 0; i < ARRAY_COUNT(texts); i++) {
-        workshop_write(workshop, "t.txt", texts[i]);
-        workshop_must(workshop, "\"$SINKPROOF\" mutants --searches t.txt --plots p", 2);
-        workshop_says(workshop, "--searches \"t.txt\": no such table; allowed:");
-    }
-    workshop_must(workshop, "\"$SINKPROOF\" mutants --searches t.txt", 2);
-    workshop_says(workshop, "--searches: wanted beside it: --plots DIR");
-}
-
 TEST_MAIN(plots,
           WORKSHOP_TEST(latency_follows_the_interval_of_a_staged_sink_only),
           WORKSHOP_TEST(throughput_grows_with_concurrency_and_falls_with_a_hot_key),
@@ -194,6 +156,4 @@ TEST_MAIN(plots,
           WORKSHOP_TEST(a_recovery_shows_the_outage_and_comes_to_its_end),
           WORKSHOP_TEST(what_a_scenario_has_no_place_for_is_told),
           WORKSHOP_TEST(a_folder_that_cannot_be_made_is_status_2),
-          WORKSHOP_TEST(gnuplot_draws_where_it_is_there),
-          WORKSHOP_TEST(the_table_of_the_searches_is_drawn),
-          WORKSHOP_TEST(what_is_no_table_is_status_2))
+          WORKSHOP_TEST(gnuplot_draws_where_it_is_there))

@@ -7,7 +7,6 @@
 #include "sim/os/files.h"
 #include "sim/os/words.h"
 #include "sim/sweep/command.h"
-#include "sim/sweep/session.h"
 
 #include <stdio.h>
 #include <string.h>

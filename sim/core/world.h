@@ -129,7 +129,6 @@ struct world {
     struct service *services; /* sim/core/model.h */
     uint32_t service_count;
     bool served; /* real clients call the models, which keep the data so that it can be read back */
-    const struct store *store_or_null; /* set with the judge: the checkpoints, for reports */
     bool keeps_strays;    /* every value that matches no record is kept as it was stored */
     bool keeps_envelopes; /* the value of a task includes its name, URL and headers */
     struct reading_state

@@ -6,7 +6,6 @@
 #include "sim/judge/judge.h"
 #include "sim/judge/learned/entities.h"
 #include "sim/judge/learned/violations.h"
-#include "sim/os/words.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 

@@ -5,10 +5,7 @@
 #include "sim/sweep/accepted.h"
 
 #include "sim/sweep/summary.h"
-#include "sinks/base/digest.h"
 #include "sinks/base/test.h"
-
-#include <string.h>
 
 static void a_bad_line_is_named_and_nothing_is_accepted(void **state)
 {

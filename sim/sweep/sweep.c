@@ -5,7 +5,6 @@
 #include "sim/run/reproducer.h"
 
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -4,7 +4,6 @@
 #include "sim/worker/loopback.h"
 
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <sys/socket.h>

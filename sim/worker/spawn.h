@@ -34,7 +34,7 @@ struct spawn {
 void spawn_init(struct spawn *spawn, const struct worker_command *command);
 void spawn_fini(struct spawn *spawn);
 
-/* These three return NULL, or what has failed. For the first two, see files/private.h. `control` is the
+/* These three return NULL, or what has failed. For the first two, see private.h. `control` is the
  * socket of a fork server, or 0. */
 const char *spawn_open_files(struct spawn *spawn);
 const char *spawn_renew_files(struct spawn *spawn, bool is_new_run);

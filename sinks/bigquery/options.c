@@ -61,8 +61,9 @@ bool bigquery_table_parse(struct bytes name, struct bigquery_table_name *parts)
            take_text(&rest, "/tables/") && take_part(&rest, &parts->table) && rest.size == 0;
 }
 
-static enum err
-check_number(const struct sink_option *option, uint64_t number, struct byte_writer *message)
+enum err bigquery_check_number(const struct sink_option *option,
+                               uint64_t number,
+                               struct byte_writer *message)
 {
     if (option->type == SINK_OPTION_TEXT || (number >= option->min && number <= option->max)) {
         return ERR_OK;
@@ -101,7 +102,7 @@ static enum err check(const struct sink_option_value *options, struct byte_write
 {
     struct bigquery_table_name parts;
     for (uint32_t i = 0; i < BIGQUERY_OPTION_COUNT; i++) {
-        if (check_number(&bigquery_options[i], options[i].number, message) != ERR_OK) {
+        if (bigquery_check_number(&bigquery_options[i], options[i].number, message) != ERR_OK) {
             return ERR_INVALID;
         }
     }
@@ -206,7 +207,8 @@ enum err bigquery_configure_eager(const struct sink_option_value *options,
                                   struct byte_writer *message)
 {
     for (uint32_t i = BIGQUERY_OPTION_COUNT; i < BIGQUERY_EAGER_OPTION_COUNT; i++) {
-        if (check_number(&bigquery_eager_options[i], options[i].number, message) != ERR_OK) {
+        if (bigquery_check_number(&bigquery_eager_options[i], options[i].number, message) !=
+            ERR_OK) {
             return ERR_INVALID;
         }
     }

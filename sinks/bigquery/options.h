@@ -121,6 +121,11 @@ MUST_USE enum err bigquery_configure_eager(const struct sink_option_value *optio
                                            struct bigquery_config *config,
                                            struct byte_writer *message);
 
+/* ERR_OK, or ERR_INVALID with a message if the number is outside the option's range. */
+MUST_USE enum err bigquery_check_number(const struct sink_option *option,
+                                        uint64_t number,
+                                        struct byte_writer *message);
+
 #define BIGQUERY_TABLE_NAME_MAX 1024u
 
 /* The parts of projects/P/datasets/D/tables/T; false when it is no such name. */

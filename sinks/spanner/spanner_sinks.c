@@ -1,7 +1,6 @@
 /* The type objects of the Spanner sinks, and the validation of their options. */
 #include "sinks/spanner/spanner_sinks.h"
 
-#include "sinks/base/format.h"
 #include "sinks/option_check.h"
 #include "sinks/spanner/client.h"
 

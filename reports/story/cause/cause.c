@@ -5,7 +5,6 @@
 #include "sim/core/reading.h"
 #include "sinks/base/digest.h"
 
-#include <stdio.h>
 #include <string.h>
 
 /* A diagnosis reads the whole journal, and a run must not take so long that it counts as a hang. These

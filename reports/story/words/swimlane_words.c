@@ -6,7 +6,6 @@
 #include "reports/story/words/operator_label.h"
 #include "reports/story/words/outline.h"
 #include "reports/timeline.h"
-#include "scenarios/read/services/catalogue.h"
 #include "sim/core/engine/crash.h"
 #include "sim/core/engine/feed.h"
 #include "sim/core/model.h"

@@ -6,7 +6,6 @@
 
 #include "models/values/json_span.h"
 #include "scenarios/read/contracts/rows.h"
-#include "scenarios/read/load/json_rows.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 

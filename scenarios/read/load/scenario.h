@@ -63,7 +63,7 @@ struct scenario {
     char expected_oracle[48]; /* of a fails expectation: the oracle that must find it, or empty */
     struct run_config config;
     struct scenario_policy policy;
-    const struct wiring_windows *windows; /* times that the options imply (wiring/wiring.h) */
+    const struct wiring_windows *windows; /* times that the options imply (services/wiring.h) */
     const struct bigquery_table_schema *schema_or_null; /* of workload.schema */
     const char *warning_or_null;                        /* about its options */
     uint64_t default_seeds;                             /* how many `run` takes without --seeds */

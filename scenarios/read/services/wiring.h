@@ -52,6 +52,18 @@ struct wiring_input {
     uint32_t dead_letter_service; /* UINT32_MAX none */
 };
 
+static inline struct sink_option_table wiring_sink_options(const struct wiring_input *input)
+{
+    return (struct sink_option_table){
+        input->sink->options, input->sink->option_count, input->sink_options};
+}
+
+static inline struct sink_option_table wiring_model_options(const struct wiring_input *input)
+{
+    return (struct sink_option_table){
+        input->model->options, input->model->option_count, input->model_options};
+}
+
 /* Times that the sink's and the model's options imply; 0 where there is none. */
 struct wiring_windows {
     nanos request_timeout;

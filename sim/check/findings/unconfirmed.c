@@ -3,7 +3,6 @@
 #include "reports/failure.h"
 #include "sim/check/findings/failure_file.h"
 #include "sim/check/findings/saved.h"
-#include "sim/os/files.h"
 #include "sim/os/interrupt.h"
 #include "sim/os/masking.h"
 #include "sim/os/out_folder.h"

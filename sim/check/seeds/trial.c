@@ -2,7 +2,6 @@
 
 #include "scenarios/read/contracts/descriptor.h"
 #include "sim/check/findings/findings.h"
-#include "sim/check/hosted.h"
 #include "sim/check/trial_run/optional_field.h"
 #include "sim/check/verdict/survey.h"
 

@@ -324,12 +324,7 @@ enum status command_mutants(const struct options *options)
     struct session session;
     struct hunt hunt = {.session = &session, .trial = {.options = options}};
     enum status status = session_open(&session, options);
-    if (options->searches != NULL && options->plots == NULL) {
-        complain("mutants: --searches: wanted beside it: --plots DIR");
-        status = STATUS_USAGE;
-    } else if (status == STATUS_OK && options->searches != NULL) {
-        status = kill_plots_of_table(&session, options->searches);
-    } else if (status == STATUS_OK) {
+    if (status == STATUS_OK) {
         status = prepare(&hunt);
         status = status == STATUS_OK ? hunt_all(&hunt) : status;
     }

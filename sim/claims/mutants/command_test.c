@@ -128,6 +128,17 @@ static void only_the_named_oracle_kills(void **state)
     workshop_says(workshop, "A  NOT KILLED: progress saw nothing in 7 runs of s");
 }
 
+static void the_runs_to_kill_are_plotted(void **state)
+{
+    struct workshop *workshop = *state;
+    write_mutant(workshop, "m-1", "# scenario: s\n# oracle: progress\nfinds");
+    write_mutant(workshop, "m-2", "# scenario: s\n# oracle: liveness\nfinds");
+    workshop_must(workshop, HUNT " --plots p", 1);
+    workshop_must(workshop, "grep -v '^#' p/runs-to-kill.tsv | grep . | tr '\\t\\n' ' ;'", 0);
+    assert_string_equal(workshop->output, "1 7 0;1 7 1;");
+    workshop_must(workshop, "grep 'seeds: 1 of 2 killed' p/runs-to-kill.tsv", 0);
+}
+
 /* Goal: whoever changes the lines of a planted bug hears of it before the hunt does. */
 static void every_patch_applies(void **state)
 {
@@ -219,6 +230,7 @@ TEST_MAIN(hunt,
           WORKSHOP_TEST(a_test_that_fails_by_itself_kills_nobody),
           WORKSHOP_TEST(a_test_that_does_not_exist_ends_the_hunt),
           WORKSHOP_TEST(only_the_named_oracle_kills),
+          WORKSHOP_TEST(the_runs_to_kill_are_plotted),
           WORKSHOP_TEST(every_patch_applies),
           WORKSHOP_TEST(three_quarters_die_on_scenarios_of_claims),
           WORKSHOP_TEST(each_claim_of_bigquery_that_holds_has_a_mutant),

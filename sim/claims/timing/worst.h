@@ -6,8 +6,6 @@
 #include "sim/claims/timing/constraint.h"
 #include "sim/core/tape/choice.h"
 
-#define WORST_LANE_MAX 64u
-
 /* The failure of one run: a policy decides every draw by it. */
 struct worst {
     uint8_t shape;     /* enum timing_shape */

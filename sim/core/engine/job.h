@@ -18,7 +18,6 @@
 #define JOB_SUBTASK_MAX 256
 #define JOB_SOURCE_MAX  256
 #define JOB_NARROW_MAX  16 /* jobs with more subtasks are wide, which changes some defaults */
-#define JOB_POLICY_NONE UINT32_MAX
 
 enum job_routing {
     JOB_ROUTE_FORWARD = 0, /* split to subtask = split modulo parallelism */

@@ -1294,20 +1294,3 @@ uint32_t toy_effects_most(const struct toy *toy)
     }
     return found;
 }
-
-void toy_print(const struct toy *toy)
-{
-    const struct journal *journal = toy_journal(toy);
-    for (uint32_t i = 0; i < journal->count; i++) {
-        uint8_t text[300];
-        struct byte_writer writer;
-        byte_writer_init(&writer, text, sizeof(text));
-        journal_describe(journal_at(journal, i), &writer);
-        struct bytes view = byte_writer_view(&writer);
-        printf("%4u %.*s\n", i, (int)view.size, (const char *)view.data);
-    }
-    printf("end %u verdict %u at %llu\n",
-           toy->result.end,
-           toy->result.verdict,
-           (unsigned long long)toy->result.ended_at);
-}

@@ -15,8 +15,6 @@
 #define TOY_RECORD_MAX 512
 #define TOY_SPLIT_MAX  16
 #define TOY_PIN_MAX    16
-#define TOY_PIECE_MAX  256
-#define TOY_ORACLE_MAX 8
 
 enum toy_sink {
     TOY_EAGER = 0,     /* sends as records come, waits at the barrier */
@@ -173,8 +171,5 @@ uint32_t toy_effects_of(const struct toy *toy, record_id record);
 /* Fewest and most effects of any record. */
 uint32_t toy_effects_least(const struct toy *toy);
 uint32_t toy_effects_most(const struct toy *toy);
-
-/* Print the journal, for whoever mends a test. */
-void toy_print(const struct toy *toy);
 
 #endif

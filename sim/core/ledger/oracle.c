@@ -195,7 +195,6 @@ void judge_init(struct judge *judge,
                 const struct oracle_type *const *types,
                 uint32_t type_count)
 {
-    world->store_or_null = store;
     CHECK(type_count <= ORACLE_MAX);
     memset(judge, 0, offsetof(struct judge, findings));
     judge->world = world;

@@ -28,7 +28,6 @@ struct handed {
 struct channel_state {
     struct handed *handed;                  /* by record - 1 */
     record_id *latest;                      /* per split and writer: the last that it was handed */
-    uint16_t latest_attempt;                /* in which latest counts */
     const struct stored_checkpoint *joined; /* restored at another parallelism; NULL: none was */
     bool at_own_position; /* where the source went on by itself: what is before is in no state */
 };

@@ -4,7 +4,6 @@
 #include "sim/hosted/engines/connect.h"
 #include "sim/hosted/engines/sql.h"
 #include "sim/os/complain.h"
-#include "sim/os/files.h"
 #include "sim/os/words.h"
 
 #include <jansson.h>

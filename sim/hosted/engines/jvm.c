@@ -2,7 +2,6 @@
 
 #include "scenarios/read/text_file.h"
 #include "sim/hosted/engines/java_flags.h"
-#include "sim/os/files.h"
 #include "sim/os/words.h"
 #include "sim/process/child/launch.h"
 #include "sim/process/child/program.h"

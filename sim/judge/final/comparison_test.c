@@ -6,7 +6,6 @@
 #include "sinks/base/test.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #define SEED_COUNT    1500u
 #define MESSAGE_COUNT 12u

@@ -10,8 +10,6 @@
 #include "sim/os/seeds.h"
 #include "sim/sweep/summary.h"
 
-#define EXPLORE_DEVIATIONS_MAX RUN_SPACE_LEVEL_MAX
-
 struct explore_options {
     const struct scenario *scenario;           /* its runs; or */
     const struct state_system *system_or_null; /* the states of a system */

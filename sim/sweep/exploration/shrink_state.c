@@ -13,10 +13,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define TITLE               "sinkproof-shrink 1"
-#define ANSWERS_PER_LINE    16u
-#define OTHER_ENTRIES_MAX   65536u
-#define TEXT_CAPACITY_LEAST 4096u
+#define TITLE             "sinkproof-shrink 1"
+#define ANSWERS_PER_LINE  16u
+#define OTHER_ENTRIES_MAX 65536u
 
 static uint64_t digest_of_tape(struct text_pool *texts, const struct failing_run *run)
 {

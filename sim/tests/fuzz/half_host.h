@@ -12,7 +12,6 @@
 
 #define HALF_CALLS_MAX  64u
 #define HALF_ROUTED_MAX 64u
-#define HALF_COMMIT_MAX 32u
 
 struct call {
     uint64_t request;

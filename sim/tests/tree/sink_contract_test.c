@@ -14,7 +14,6 @@
 #include "sinks/effects.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #define POSITION_MAX 80u
 

@@ -7,7 +7,6 @@
 #include "models/values/json_span.h"
 #include "models/wire/frames/http.h"
 #include "models/wire/mail.h"
-#include "sim/os/words.h"
 #include "sim/worker/apis/body.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"

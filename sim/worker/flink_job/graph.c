@@ -1,7 +1,5 @@
 #include "sim/worker/flink_job/graph.h"
 
-#include "sim/os/words.h"
-
 static const char *
 text_or_null(const struct flink_graph *graph, const json_t *json, const char *key)
 {

@@ -2,7 +2,6 @@
 
 #include "sim/core/engine/engine.h"
 #include "sim/core/engine/feed_plan.h"
-#include "sim/os/words.h"
 
 static uint64_t number_in(const json_t *report, const char *key)
 {

@@ -59,22 +59,6 @@ bool file_loads_uri_parse(struct bytes uri, struct bytes *bucket, struct bytes *
     return bucket->size > 0;
 }
 
-static enum err
-check_number(const struct sink_option *option, uint64_t number, struct byte_writer *message)
-{
-    if (option->type == SINK_OPTION_TEXT || (number >= option->min && number <= option->max)) {
-        return ERR_OK;
-    }
-    byte_writer_text(message, option->key);
-    byte_writer_text(message, ": ");
-    byte_writer_decimal(message, number);
-    byte_writer_text(message, " is not within ");
-    byte_writer_decimal(message, option->min);
-    byte_writer_text(message, " to ");
-    byte_writer_decimal(message, option->max);
-    return ERR_INVALID;
-}
-
 static enum err check_order(const struct sink_option_value *options,
                             enum file_loads_option low,
                             enum file_loads_option high,
@@ -126,7 +110,7 @@ static enum err check_texts(const struct sink_option_value *options, struct byte
 static enum err check(const struct sink_option_value *options, struct byte_writer *message)
 {
     for (uint32_t i = 0; i < FILE_LOADS_OPTION_COUNT; i++) {
-        if (check_number(&file_loads_options[i], options[i].number, message) != ERR_OK) {
+        if (bigquery_check_number(&file_loads_options[i], options[i].number, message) != ERR_OK) {
             return ERR_INVALID;
         }
     }

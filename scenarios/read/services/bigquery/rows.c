@@ -121,8 +121,8 @@ bool bigquery_rows_keep(const struct wiring_input *input,
                         uint32_t form,
                         struct byte_writer *writer)
 {
-    const struct sink_option_table sink = sink_options_of(input);
-    const struct sink_option_table model = model_options_of(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
+    const struct sink_option_table model = wiring_model_options(input);
     const struct bytes origin = wiring_option_text(&model, "column_default");
     const bool has_origin = (form & FORM_ORIGIN) != 0;
     const bool has_extra = (form & FORM_EXTRA) != 0;
@@ -177,7 +177,7 @@ static bool can_be_staged(const struct wiring_input *input, struct field_error *
 
 static bool has_room(const struct wiring_input *input, struct field_error *error)
 {
-    const struct sink_option_table model = model_options_of(input);
+    const struct sink_option_table model = wiring_model_options(input);
     const struct port_list columns = columns_of(input);
     const struct {
         bool is_added;
@@ -205,7 +205,7 @@ static bool has_room(const struct wiring_input *input, struct field_error *error
 
 static bool has_key(const struct wiring_input *input, struct field_error *error)
 {
-    const struct sink_option_table model = model_options_of(input);
+    const struct sink_option_table model = wiring_model_options(input);
     const struct port_list columns = columns_of(input);
     struct bytes rest = wiring_option_text(&model, "key_columns");
     while (wiring_option(&model, "primary_key", 0) != 0 && rest.size > 0) {

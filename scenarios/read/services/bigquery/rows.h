@@ -6,18 +6,6 @@
 
 #define BIGQUERY_ROWS_FORMS 4u
 
-static inline struct sink_option_table sink_options_of(const struct wiring_input *input)
-{
-    return (struct sink_option_table){
-        input->sink->options, input->sink->option_count, input->sink_options};
-}
-
-static inline struct sink_option_table model_options_of(const struct wiring_input *input)
-{
-    return (struct sink_option_table){
-        input->model->options, input->model->option_count, input->model_options};
-}
-
 void bigquery_rows_describe(const struct wiring_input *input,
                             enum wiring_version version,
                             struct byte_writer *writer);

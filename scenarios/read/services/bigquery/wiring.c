@@ -17,8 +17,8 @@
 
 static struct bytes destinations(const struct wiring_input *input)
 {
-    const struct sink_option_table sink = sink_options_of(input);
-    const struct sink_option_table model = model_options_of(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
+    const struct sink_option_table model = wiring_model_options(input);
     return wiring_option_text(input->by_split ? &model : &sink, "table");
 }
 
@@ -203,8 +203,8 @@ static uint32_t lookups_of(const struct sink_option_table *sink, uint32_t tables
  * if ever, when the job is forgotten (BQJ-03, GCS-12). */
 static void windows_of_loads(const struct wiring_input *input, struct wiring_windows *windows)
 {
-    const struct sink_option_table table = sink_options_of(input);
-    const struct sink_option_table model = model_options_of(input);
+    const struct sink_option_table table = wiring_sink_options(input);
+    const struct sink_option_table model = wiring_model_options(input);
     const struct sink_option_table storage = {input->further[0].type->options,
                                               input->further[0].type->option_count,
                                               input->further[0].options};
@@ -238,8 +238,8 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
         windows_of_loads(input, windows);
         return;
     }
-    const struct sink_option_table table = sink_options_of(input);
-    const struct sink_option_table model = model_options_of(input);
+    const struct sink_option_table table = wiring_sink_options(input);
+    const struct sink_option_table model = wiring_model_options(input);
     const bool is_default_stream =
         input->sink->committer_or_null == NULL && input->sink != &bigquery_committed;
     const uint32_t tables = input->by_split ? wiring_word_count(destinations(input)) : 1;
@@ -266,7 +266,7 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
 
 static const char *warning(const struct wiring_input *input)
 {
-    const struct sink_option_table sink = sink_options_of(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
     const bool is_unordered = wiring_option(&sink, "change_data_capture", 0) != 0 &&
                               wiring_option(&sink, "change_sequence", BIGQUERY_SEQUENCE_POSITION) ==
                                   BIGQUERY_SEQUENCE_NONE;

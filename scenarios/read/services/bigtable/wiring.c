@@ -10,15 +10,9 @@
 #define ATTEMPTS_DEFAULT   10u
 #define PREFLIGHT_ATTEMPTS 5u
 
-static struct sink_option_table sink_table(const struct wiring_input *input)
-{
-    return (struct sink_option_table){
-        input->sink->options, input->sink->option_count, input->sink_options};
-}
-
 static struct bytes destinations(const struct wiring_input *input)
 {
-    const struct sink_option_table sink = sink_table(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
     const struct bytes fixed = wiring_option_text(&sink, "table");
     return input->by_split || fixed.size == 0 ? input->model_options[BT_OPTION_TABLES].text : fixed;
 }
@@ -78,7 +72,7 @@ static void set_single_attempt(const struct wiring_input *input, struct wiring_w
 
 static void windows_of(const struct wiring_input *input, struct wiring_windows *windows)
 {
-    const struct sink_option_table sink = sink_table(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
     const uint64_t requests = wiring_option(
         &sink, "max_in_flight_requests", wiring_option(&sink, "operator_capacity", 0));
     const nanos marker_age = input->model_options[BT_OPTION_MARKER_MAX_AGE].number;

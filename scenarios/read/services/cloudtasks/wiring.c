@@ -56,22 +56,10 @@ static bool keep(const struct wiring_input *input,
     return record->record.value.size == 0;
 }
 
-static struct sink_option_table sink_table(const struct wiring_input *input)
-{
-    return (struct sink_option_table){
-        input->sink->options, input->sink->option_count, input->sink_options};
-}
-
-static struct sink_option_table model_table(const struct wiring_input *input)
-{
-    return (struct sink_option_table){
-        input->model->options, input->model->option_count, input->model_options};
-}
-
 static struct bytes destinations(const struct wiring_input *input)
 {
-    const struct sink_option_table table = sink_table(input);
-    const struct sink_option_table model = model_table(input);
+    const struct sink_option_table table = wiring_sink_options(input);
+    const struct sink_option_table model = wiring_model_options(input);
     return wiring_option_text(input->by_split ? &model : &table, "queue");
 }
 
@@ -108,7 +96,7 @@ static nanos residence(const struct sink_option_table *table, nanos request_time
 
 static void model_windows(const struct wiring_input *input, struct wiring_windows *windows)
 {
-    const struct sink_option_table table = model_table(input);
+    const struct sink_option_table table = wiring_model_options(input);
     const uint64_t reading = wiring_option(&table, "tombstone_reading", READING_ANY);
     const nanos ttl = wiring_option(&table, "tombstone_ttl", 0);
     const nanos configured = ttl == 0 ? RETENTION_LEAST : ttl;
@@ -129,7 +117,7 @@ static void model_windows(const struct wiring_input *input, struct wiring_window
 
 static void windows_of(const struct wiring_input *input, struct wiring_windows *windows)
 {
-    const struct sink_option_table table = sink_table(input);
+    const struct sink_option_table table = wiring_sink_options(input);
     const nanos timeout = wiring_option(&table, "request_timeout", SECONDS(20));
     *windows = (struct wiring_windows){
         .request_timeout = timeout,
@@ -145,7 +133,7 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
         .control_methods = UINT64_C(1) << cloudtasks_get_queue_method.id,
     };
     model_windows(input, windows);
-    const struct sink_option_table model = model_table(input);
+    const struct sink_option_table model = wiring_model_options(input);
     const nanos retention = wiring_option(&table, "name_retention", 0);
     if (input->sink->guarantee >= SINK_EFFECTIVELY_ONCE) {
         windows->answer_delay = wiring_option(&model, "name_latency", 0);

@@ -82,12 +82,6 @@ static struct bytes one_destination(const struct wiring_input *input)
     return bytes_of_text(input->model->name);
 }
 
-static struct sink_option_table options_of_sink(const struct wiring_input *input)
-{
-    return (struct sink_option_table){
-        input->sink->options, input->sink->option_count, input->sink_options};
-}
-
 /* All attempts at their deadline, and the longest pause after each. */
 static nanos residence_of(const struct sink_option_table *table)
 {
@@ -101,7 +95,7 @@ static nanos residence_of(const struct sink_option_table *table)
 
 static void windows_of_table(const struct wiring_input *input, struct wiring_windows *windows)
 {
-    const struct sink_option_table table = options_of_sink(input);
+    const struct sink_option_table table = wiring_sink_options(input);
     const struct sink_option_table model = {
         input->model->options, input->model->option_count, input->model_options};
     *windows = (struct wiring_windows){
@@ -140,7 +134,7 @@ static nanos outage_of(const struct sink_option_table *table)
 /* A batch changes from attempt to attempt, so that the schedule of its retries is not judged. */
 static void windows_of_keyed(const struct wiring_input *input, struct wiring_windows *windows)
 {
-    const struct sink_option_table table = options_of_sink(input);
+    const struct sink_option_table table = wiring_sink_options(input);
     *windows = (struct wiring_windows){
         .request_timeout = wiring_option(&table, "request_timeout", TIMEOUT_DEFAULT),
         .residence = residence_of(&table),

@@ -11,23 +11,11 @@
 #define POISON_KEY_SIZE  257u /* one more than an attribute key may have (PS-09) */
 #define REQUEST_OVERHEAD 400u /* at most: the topic's name, an event id and framing */
 
-static struct sink_option_table sink_table(const struct wiring_input *input)
-{
-    return (struct sink_option_table){
-        input->sink->options, input->sink->option_count, input->sink_options};
-}
-
-static struct sink_option_table model_table(const struct wiring_input *input)
-{
-    return (struct sink_option_table){
-        input->model->options, input->model->option_count, input->model_options};
-}
-
 static void serialize(const struct wiring_input *input,
                       const struct source_record *record,
                       struct byte_writer *writer)
 {
-    const struct sink_option_table sink = sink_table(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
     const bool poison = (record->traits & RECORD_POISON_SERVICE) != 0;
     uint8_t long_key[POISON_KEY_SIZE];
     memset(long_key, 'a', sizeof(long_key));
@@ -46,16 +34,16 @@ static void serialize(const struct wiring_input *input,
 
 static struct bytes destinations(const struct wiring_input *input)
 {
-    const struct sink_option_table sink = sink_table(input);
-    const struct sink_option_table model = model_table(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
+    const struct sink_option_table model = wiring_model_options(input);
     const struct bytes own = wiring_option_text(&sink, "topic");
     return input->by_split || own.size == 0 ? wiring_option_text(&model, "topic") : own;
 }
 
 static void windows_of(const struct wiring_input *input, struct wiring_windows *windows)
 {
-    const struct sink_option_table sink = sink_table(input);
-    const struct sink_option_table model = model_table(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
+    const struct sink_option_table model = wiring_model_options(input);
     const nanos timeout = wiring_option(&sink, "request_timeout", SECONDS(60));
     const nanos wait_max = wiring_option(&sink, "progress_timeout", SECONDS(600));
     const struct judge_retry publishing = wiring_retry(&sink, "retry");

@@ -39,22 +39,10 @@ enum poison {
     POISON_NEGATIVE,  /* OUT_OF_RANGE */
 };
 
-static struct sink_option_table sink_table(const struct wiring_input *input)
-{
-    return (struct sink_option_table){
-        input->sink->options, input->sink->option_count, input->sink_options};
-}
-
-static struct sink_option_table model_table(const struct wiring_input *input)
-{
-    return (struct sink_option_table){
-        input->model->options, input->model->option_count, input->model_options};
-}
-
 /* What the sink's options say it does with the row. */
 static uint64_t operation_of(const struct wiring_input *input, const struct sink_record *record)
 {
-    const struct sink_option_table sink = sink_table(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
     const uint64_t primary_key = wiring_option(&sink, "primary_key", UINT64_MAX);
     if (primary_key == 1) {
         return record->change == SINK_DELETE ? SPANNER_DELETE : SPANNER_INSERT_OR_UPDATE;
@@ -66,7 +54,7 @@ static uint64_t operation_of(const struct wiring_input *input, const struct sink
 /* Only kinds that the sink is configured to give to the failure policy. */
 static enum poison poison_of(const struct wiring_input *input, const struct source_record *record)
 {
-    const struct sink_option_table sink = sink_table(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
     if ((record->traits & RECORD_POISON_SERVICE) == 0) {
         return POISON_NONE;
     }
@@ -145,8 +133,8 @@ static void encode_record(const struct wiring_input *input,
                           enum form form,
                           struct byte_writer *writer)
 {
-    const struct sink_option_table sink = sink_table(input);
-    const struct sink_option_table model = model_table(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
+    const struct sink_option_table model = wiring_model_options(input);
     const struct sink_record *record = &source->record;
     const bool appends = wiring_option_text(&sink, "ledger_table").size > 0;
     const enum poison poison = poison_of(input, source);
@@ -205,7 +193,7 @@ static bool keep(const struct wiring_input *input,
                  struct byte_writer *writer)
 {
     /* A dead letter, or an entry of the outbox, holds the mutation as it was serialized. */
-    const struct sink_option_table sink = sink_table(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
     if (form == FORM_SERIALIZED && input->dead_letter_service == UINT32_MAX &&
         wiring_option_text(&sink, "outbox_table").size == 0) {
         return false;
@@ -216,14 +204,14 @@ static bool keep(const struct wiring_input *input,
 
 static struct bytes destinations(const struct wiring_input *input)
 {
-    const struct sink_option_table model = model_table(input);
+    const struct sink_option_table model = wiring_model_options(input);
     return wiring_option_text(&model, "database");
 }
 
 static void windows_of(const struct wiring_input *input, struct wiring_windows *windows)
 {
-    const struct sink_option_table sink = sink_table(input);
-    const struct sink_option_table model = model_table(input);
+    const struct sink_option_table sink = wiring_sink_options(input);
+    const struct sink_option_table model = wiring_model_options(input);
     const nanos timeout = wiring_option(&sink, "request_timeout", SECONDS(30));
     const struct judge_retry retry = wiring_retry(&sink, "retry");
     const uint32_t transactions = (uint32_t)wiring_option(&sink, "max_in_flight_transactions", 0);

@@ -56,26 +56,20 @@ static void serialize_row(const struct wiring_input *input,
     port_encode(&database_row_message, &row, writer);
 }
 
-static struct sink_option_table options_of(const struct wiring_input *input)
-{
-    return (struct sink_option_table){
-        input->sink->options, input->sink->option_count, input->sink_options};
-}
-
 static struct bytes destinations(const struct wiring_input *input)
 {
     const struct port_service *service = input->model->service;
     const char *key = service == &database_service ? "table"
                       : service == &files_service  ? "directory"
                                                    : "topic";
-    const struct sink_option_table table = options_of(input);
+    const struct sink_option_table table = wiring_sink_options(input);
     const struct bytes name = wiring_option_text(&table, key);
     return name.size > 0 ? name : BYTES_LITERAL("out");
 }
 
 static void windows_of(const struct wiring_input *input, struct wiring_windows *windows)
 {
-    const struct sink_option_table table = options_of(input);
+    const struct sink_option_table table = wiring_sink_options(input);
     const bool is_staged = input->sink->committer_or_null != NULL;
     const nanos timeout = wiring_option(&table, "request_timeout", SECONDS(60));
     const nanos backoff = wiring_option(&table, "retry_max_backoff", SECONDS(10));
@@ -94,7 +88,7 @@ static void windows_of(const struct wiring_input *input, struct wiring_windows *
 
 static void windows_of_broker(const struct wiring_input *input, struct wiring_windows *windows)
 {
-    const struct sink_option_table table = options_of(input);
+    const struct sink_option_table table = wiring_sink_options(input);
     windows_of(input, windows);
     windows->recovery_window = wiring_option(&table, "transaction_timeout", 0);
     windows->control_methods = UINT64_C(1) << broker_init_method.id | UINT64_C(1)

@@ -2,7 +2,6 @@
 
 #include "models/values/decimal.h"
 #include "scenarios/read/workers/descriptions/settings.h"
-#include "sim/os/words.h"
 
 #include <inttypes.h>
 #include <string.h>
