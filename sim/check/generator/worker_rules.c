@@ -229,8 +229,8 @@ void worker_rules_add(struct ruleset *rules)
 }
 
 #define JOB_GAPS                                                                                   \
-    "values that are wrong without faults too\ndowntime that outlasts a transaction, zombie "      \
-    "tasks, savepoints and upgrades (the check of a sink has these)\n"
+    "values that are wrong without faults too\n"                                                   \
+    "zombie tasks, savepoints and upgrades (the check of a sink has these)\n"
 
 const char *worker_rules_gaps(const struct worker_terms *terms)
 {

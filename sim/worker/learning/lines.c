@@ -1,6 +1,7 @@
 #include "sim/worker/learning/lines.h"
 
 #include <stdio.h>
+#include <string.h>
 
 void lines_say(const char *label, const char *text)
 {
@@ -17,7 +18,10 @@ void lines_detail(const struct learning *learning, const char *label, const char
 void lines_keep_limit(const struct learning *learning, const char *label, const char *text)
 {
     struct hosted_type *type = &learning->worker->hosted->type;
-    type->limits = text_format(learning->texts, "%s%s: %s\n", type->limits, label, text);
+    /* A pass prints these after "not tested", which says that already. */
+    type->limits = strcmp(label, "not judged") == 0
+                       ? text_format(learning->texts, "%s%s\n", type->limits, text)
+                       : text_format(learning->texts, "%s%s: %s\n", type->limits, label, text);
 }
 
 void lines_limit(const struct learning *learning, const char *label, const char *text)
