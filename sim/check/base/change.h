@@ -1,7 +1,8 @@
 /* What differs between two builds, as far as one check can reach it.
  *
  * The hosts compare code (changes/Comparison.java and host/changes.py). Each prints a JSON object with `others`,
- * the changed dependencies and other files, optionally their `digest`, and `methods`, of which each has:
+ * the changed dependencies and other files, optionally their `digest` and the names of the `classes` whose references
+ * were followed, and `methods`, of which each has:
  *
  *   file, lines     its source file, and the changed lines; none for a change of the file as a whole
  *   name, first, last, digest   of the method, if it has lines

@@ -198,12 +198,24 @@ static void add_digest(struct change *change, json_t *part)
         digest_fold(change->digest, (uint64_t)json_integer_value(json_object_get(part, "digest")));
 }
 
+/* The host follows only the references of the user's own classes, so nothing is known of another target. */
+static bool is_foreign_class(const struct listing *listing, json_t *classes_or_null)
+{
+    const char *target = listing->given->arguments[0];
+    bool is = classes_or_null != NULL && !file_exists(target);
+    for (size_t i = 0; i < json_array_size(classes_or_null) && is; i++) {
+        is = strcmp(target, json_string_value(json_array_get(classes_or_null, i))) != 0;
+    }
+    return is;
+}
+
 static const char *take_answer(const struct listing *listing, json_t *answer)
 {
     struct change *change = listing->change;
     json_t *methods = json_object_get(answer, "methods");
+    const bool reaches_all = is_foreign_class(listing, json_object_get(answer, "classes"));
     for (size_t i = 0; i < json_array_size(methods); i++) {
-        if (is_reached(listing, json_array_get(methods, i))) {
+        if (reaches_all || is_reached(listing, json_array_get(methods, i))) {
             (void)json_array_append(change->methods, json_array_get(methods, i));
             add_digest(change, json_array_get(methods, i));
         } else {
@@ -299,13 +311,13 @@ static const char *compare_folders(const struct listing *listing)
     return problem != NULL ? problem : compare_classes(listing, "program", classes);
 }
 
-/* The words that start the program, and for a JVM also the files that they name. */
+/* The words that start the program, and unless it is in Python also the files that they name. */
 static const char *target_of(const struct listing *listing)
 {
     struct text_pool *texts = listing->texts;
     const struct options *given = listing->given;
     const bool has_files =
-        listing->build->kind == BASE_FLINK || listing->build->kind == BASE_CONNECT;
+        listing->build->kind != BASE_PYTHON && listing->build->kind != BASE_WORKER;
     const char *text = text_format(texts,
                                    "%s %s",
                                    given->decode == NULL ? "" : given->decode,
@@ -327,6 +339,12 @@ static const char *target_of(const struct listing *listing)
     return text;
 }
 
+/* A jar's main class is known only to its manifest. */
+static const char *kind_of_job(const struct options *given)
+{
+    return fnmatch("*.jar", given->arguments[0], 0) == 0 ? "program" : "job";
+}
+
 const char *listing_compare(struct text_pool *texts,
                             const struct options *given,
                             const struct base_build *build,
@@ -342,7 +360,7 @@ const char *listing_compare(struct text_pool *texts,
     compare_inputs(&listing);
     if (build->kind != BASE_PLUGIN) {
         return compare_classes(&listing,
-                               build->kind == BASE_JOB       ? "program"
+                               build->kind == BASE_JOB       ? kind_of_job(given)
                                : build->kind == BASE_CONNECT ? "connect"
                                                              : "flink",
                                build->code);

@@ -34,10 +34,12 @@ public final class Comparison {
   private final Build now;
   private final OwnCode own;
   private final boolean isProgram;
+  private final boolean isJob;
   private final Map<Path, Set<String>> sinkProjects = new HashMap<>();
   private final Set<String> ownProjects = new HashSet<>();
   private final List<Map<String, Object>> methods = new ArrayList<>();
   private final Set<String> others = new TreeSet<>();
+  private final List<String> ownClasses = new ArrayList<>();
   private References references;
   private long digest;
 
@@ -47,11 +49,13 @@ public final class Comparison {
     now = new Build(newPath, jars);
     own = new OwnCode(kind.equals("connect") ? ConnectSinks.API : FlinkSinks.API, "/");
     isProgram = kind.equals("program");
+    isJob = kind.equals("job");
   }
 
   /**
    * Takes a kind and the two class paths, the earlier first. Prints JSON. The kind is flink or
-   * connect for a sink, and program where a framework may use any class.
+   * connect for a sink, job for a whole one, and program where
+   * a framework may use any class.
    */
   public static void main(String[] args) throws IOException {
     Map<String, Object> result;
@@ -70,6 +74,7 @@ public final class Comparison {
     return Map.of(
         "methods", comparison.methods,
         "others", List.copyOf(comparison.others),
+        "classes", comparison.ownClasses,
         "digest", comparison.digest);
   }
 
@@ -122,6 +127,7 @@ public final class Comparison {
         .filter(this::isOwn)
         .map(entry -> parse(now.read(entry)))
         .forEach(type -> classes.put(type.name, type));
+    classes.keySet().forEach(name -> ownClasses.add(name.replace('/', '.')));
     Set<String> providers = new HashSet<>();
     for (String name : now.names()) {
       for (Entry list : name.startsWith(Build.SERVICES) ? now.all(name) : List.<Entry>of()) {
@@ -130,7 +136,7 @@ public final class Comparison {
             .forEach(line -> providers.add(line.replaceFirst("#.*", "").strip().replace('.', '/')));
       }
     }
-    references = new References(classes, providers);
+    references = new References(classes, providers, isJob);
   }
 
   private static ClassNode parse(byte[] bytes) {
@@ -217,7 +223,7 @@ public final class Comparison {
     change.put("file", References.fileOf(type));
     change.put("lines", List.copyOf(lines));
     change.put("words", isProgram ? List.of(References.ANY) : references.wordsThatLeadTo(id));
-    if (!isProgram && isMeasured(entry) && type.sourceFile != null) {
+    if (!isProgram && !isJob && isMeasured(entry) && type.sourceFile != null) {
       change.put("is_measured", true);
       change.put("around", references.filesAround(type));
     }

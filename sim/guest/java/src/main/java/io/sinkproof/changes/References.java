@@ -43,7 +43,7 @@ final class References {
   private final Map<String, String> wordOfProvider = new HashMap<>();
 
   /** Takes the own classes, and the names of all service providers, in the JVM's internal form. */
-  References(Map<String, ClassNode> classes, Set<String> providers) {
+  References(Map<String, ClassNode> classes, Set<String> providers, boolean hasSources) {
     this.classes = classes;
     for (ClassNode type : classes.values()) {
       if (providers.contains(type.name)) {
@@ -65,7 +65,8 @@ final class References {
         String id = idOf(type, method);
         boolean isBound = (method.access & (Opcodes.ACC_STATIC | Opcodes.ACC_PRIVATE)) != 0;
         boolean hasCallers = users.getOrDefault(id, Set.of()).stream().anyMatch(u -> !id.equals(u));
-        if (!(isBound && hasCallers) && !method.name.equals("createDynamicTableSource")) {
+        boolean isUsed = hasSources || !method.name.equals("createDynamicTableSource");
+        if (isUsed && !(isBound && hasCallers)) {
           link(type.name, id);
         }
       }
