@@ -41,13 +41,14 @@ struct http_response s3_error(struct text_pool *scratch, const char *code)
     static const struct {
         uint32_t status;
         const char *codes;
-    } statuses[] = {{404, "NoSuchKey NoSuchBucket NoSuchUpload"},
-                    {409, "BucketAlreadyOwnedByYou BucketNotEmpty"},
+    } statuses[] = {{403, "AccessDenied"},
+                    {404, "NoSuchKey NoSuchBucket NoSuchUpload"},
+                    {409, "BucketAlreadyOwnedByYou BucketNotEmpty OperationAborted"},
                     {412, "PreconditionFailed"},
                     {416, "InvalidRange"},
                     {500, "InternalError"},
                     {501, "NotImplemented"},
-                    {503, "ServiceUnavailable"}};
+                    {503, "ServiceUnavailable SlowDown"}};
     uint32_t status = HTTP_BAD_REQUEST;
     for (size_t i = 0; i < ARRAY_COUNT(statuses); i++) {
         status =
@@ -71,7 +72,10 @@ static const char *error_of(const struct reply *reply, uint32_t code, uint16_t r
         [PORT_INVALID_ARGUMENT] = "InvalidRequest",
         [PORT_NOT_FOUND] = "NoSuchBucket",
         [PORT_ALREADY_EXISTS] = "BucketAlreadyOwnedByYou",
-        [PORT_ABORTED] = "BucketNotEmpty",
+        [PORT_ABORTED] = "OperationAborted",
+        [PORT_PERMISSION_DENIED] = "AccessDenied",
+        [PORT_UNAUTHENTICATED] = "ExpiredToken",
+        [PORT_RESOURCE_EXHAUSTED] = "SlowDown",
         [PORT_FAILED_PRECONDITION] = "PreconditionFailed",
         [PORT_UNIMPLEMENTED] = "NotImplemented",
         [PORT_UNAVAILABLE] = "ServiceUnavailable",
@@ -84,6 +88,9 @@ static const char *error_of(const struct reply *reply, uint32_t code, uint16_t r
         (method == &storage_read_object_method || method == &storage_rewrite_object_method ||
          reply->request->if_match.size > 0)) {
         return "NoSuchKey";
+    }
+    if (code == PORT_ABORTED && method == &storage_delete_bucket_method) {
+        return "BucketNotEmpty";
     }
     if (code == PORT_INVALID_ARGUMENT && method == &storage_write_object_method) {
         return "BadDigest";
