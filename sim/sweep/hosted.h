@@ -1,16 +1,13 @@
 /* A Java or Python sink that runs unmodified in a child process, driven by the engine.
  *
- *   driver/        starts a process, and owns its clock, signals and end; also for workers and `serve`
- *   child/         the process of a host, its command line, and the ports that it calls
+ * sim/process starts the child and owns its clock. This file joins the folders of sim/hosted:
+ *
  *   engines/       how the child is started for Flink, Kafka Connect and Python
  *   attempts/      the state of each attempt, and whose a request is
  *   observers/     what is noted or measured beside the journal
  *   destinations/  real servers, and the user's readers and decoders
  *   exchange/      the child's rounds, requests and replies; crashes, restarts and upgrades
  *   protocols/     the engine's events as commands
- *   worker/        programs that fetch their own input, and have no host protocol
- *
- * A folder includes only those above it. The files here join them.
  *
  * Each process of sinkproof that makes runs starts its own child, with the first of them. */
 #ifndef SIM_SWEEP_HOSTED_H

@@ -3,17 +3,17 @@
  *
  *   flags.c      its part of the command line
  *   worker.c     its environment
- *   learning.c   the fault-free runs that show its source and destination
+ *   learning/    the fault-free runs that show its source and destination
  *   runs.c       the hooks of a run
  *   instance.c   one process, as a writer of the engine
  *   outbox.c     its requests on their way to the link
  *   call_log.c   the lines of its code that made them, from which own_lines.c chooses for a report
  *   resources.c  what it expects to exist
- *   program.c    its attempts, which spawn.c starts and ../driver runs
+ *   program.c    its attempts, which spawn.c starts and sim/process runs
  *   launcher.c   what its command finally runs
  *   isolation.c  namespaces, or what stands for them
- *   files/       its private files and volumes
- *   jvm/         the fork servers that all attempts of a JVM come from, and their rehearsal
+ *   private_files/  its private files and volumes
+ *   forks/       the fork servers that all attempts of a JVM come from, and their rehearsal
  *   history.c    what a process in real time did, for a replay
  *
  * sim/core/engine/feed.h has its input, and scenarios/read/workers its rows. */

@@ -1,6 +1,7 @@
 /* The stored format of a committable, and what may not become one.
  * link: product sinks/bigtable/sinks_testkit sinks/host_testkit
  */
+#include "sinks/bigtable/committable.h"
 
 #include "sinks/base/digest.h"
 #include "sinks/bigtable/sinks_testkit.h"

@@ -1,6 +1,7 @@
 /* Changelogs and CSV without a header, from the file's text to `check`.
  * link: product binary sim/os/workshop_testkit
  */
+#include "scenarios/read/load/change_events.h"
 
 #include "scenarios/read/load/record_file.h"
 #include "sim/os/text.h"

@@ -3,6 +3,7 @@
  */
 #include "scenarios/read/records/payload.h"
 
+#include "models/bigquery/formats/parquet_testkit.h"
 #include "models/wire/served.h"
 #include "sinks/base/base64.h"
 #include "sinks/base/digest.h"

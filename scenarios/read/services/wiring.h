@@ -52,6 +52,12 @@ struct wiring_input {
     uint32_t dead_letter_service; /* UINT32_MAX none */
 };
 
+struct sink_option_table {
+    const struct sink_option *options;
+    size_t count;
+    const struct sink_option_value *values;
+};
+
 static inline struct sink_option_table wiring_sink_options(const struct wiring_input *input)
 {
     return (struct sink_option_table){
@@ -186,11 +192,6 @@ MUST_USE enum err wiring_create(struct reader *reader,
 record_id wiring_identify(void *context, struct bytes value, uint64_t digest);
 
 /* The value of an option by key, or fallback when the table has none. */
-struct sink_option_table {
-    const struct sink_option *options;
-    size_t count;
-    const struct sink_option_value *values;
-};
 uint64_t wiring_option(const struct sink_option_table *table, const char *key, uint64_t fallback);
 struct bytes wiring_option_text(const struct sink_option_table *table, const char *key);
 

@@ -1,8 +1,8 @@
 // Loaded into each Node worker before its own code. It changes no request.
 //
 // It records the lines that send requests, hand rows to a client and acknowledge them, in the format of
-// hosted/worker/call_log.h. In the few runs that explain a finding, it also records which lines run, in the
-// format of hosted/worker/line_files.h.
+// sim/worker/call_log.h. In the few runs that explain a finding, it also records which lines run, in the
+// format of sim/worker/line_files.h.
 "use strict";
 
 const fs = require("node:fs");

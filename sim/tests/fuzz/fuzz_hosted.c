@@ -2,6 +2,7 @@
  * refused with a reason. The same bytes are read as the start of its program, and as a response to a push. */
 #include "models/values/json_span.h"
 #include "scenarios/read/contracts/rows.h"
+#include "scenarios/read/load/json_rows.h"
 #include "sim/process/child/program.h"
 #include "sim/tests/fuzz/target.h"
 #include "sim/worker/push_request.h"

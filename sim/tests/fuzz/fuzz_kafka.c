@@ -2,8 +2,11 @@
  * its own correlation id. The input is a connection's bytes. The CRC of each batch is put right
  * first, so that a mutation reaches the records and their decompression. */
 #include "models/values/crc32c.h"
+#include "models/wire/kafka/batch.h"
 #include "sim/serve/backend.h"
 #include "sim/tests/fuzz/target.h"
+
+#include <stdlib.h>
 
 #define REQUESTS_MAX 256u
 

@@ -1,6 +1,6 @@
 """Records the lines of a worker that send requests, hand rows to a client, and acknowledge them.
 
-The other side is hosted/worker/call_log.h, which describes the format. No request is changed.
+The other side is sim/worker/call_log.h, which describes the format. No request is changed.
 """
 
 import contextlib

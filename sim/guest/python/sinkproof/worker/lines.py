@@ -1,4 +1,4 @@
-"""Records which lines of a worker's own modules run. The other side is hosted/worker/line_files.h.
+"""Records which lines of a worker's own modules run. The other side is sim/worker/line_files.h.
 
 A module is the worker's own if it lies in the working directory or beside the script, outside any
 installation of Python. Its probes write to a mapped file, because the process may be killed.

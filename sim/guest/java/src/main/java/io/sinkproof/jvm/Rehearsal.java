@@ -13,7 +13,7 @@ import java.util.concurrent.Semaphore;
  *
  * <p>An attempt ends as if it were killed. The shim stops its threads where they wait, and closes
  * its sockets. So none of its code runs again, whatever it would do about an interrupt. The other
- * side is hosted/worker/forks/rehearsal.c.
+ * side is sim/worker/forks/rehearsal.c.
  */
 final class Rehearsal {
   // The words of server_protocol.h.

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
 
 /**
  * Records the lines of a worker that send requests, hand rows to a client, and acknowledge them.
- * The other side is hosted/worker/call_log.h, which describes the format.
+ * The other side is sim/worker/call_log.h, which describes the format.
  */
 public final class WorkerCalls {
   private static final int FRAMES_MAX = 3;

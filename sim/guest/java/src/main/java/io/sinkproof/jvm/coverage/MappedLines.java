@@ -27,7 +27,7 @@ import org.objectweb.asm.tree.MethodNode;
 
 /**
  * Records the lines of a worker in mapped files. JaCoCo keeps its data on the heap, where SIGKILL
- * would lose it. The other side is hosted/worker/line_files.h, which describes the files.
+ * would lose it. The other side is sim/worker/line_files.h, which describes the files.
  */
 public final class MappedLines {
   private static final int LINES_MAX = 1 << 16;
