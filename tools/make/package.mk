@@ -11,8 +11,8 @@ build/libsinkproof-fuzz.a: $(call objects,release,$(TAPE_FUZZER) $(MUTATOR) \
     $(filter-out $(WITH_SERVER),$(FUZZ_PARTS)) $(filter %/no_server,$(MODULES))) \
     build/release/fuzzer-libraries.o
 # A plugin's Makefile does not name these libraries either, so the archive has a copy of each.
-build/release/fuzzer-libraries.o: build/release/flags
-	$(quiet)$(GCC) -r -nostdlib -Wl,--whole-archive,-Bstatic -llz4 -lmd -lbson-static-1.0 -o $@
+build/release/fuzzer-libraries.o: build/release/flags tools/make/package.mk
+	$(quiet)$(GCC) -r -nostdlib -Wl,--whole-archive,-Bstatic -llz4 -lmd -lexpat -lbson-static-1.0 -o $@
 $(ARCHIVES): build/release/product
 	$(say) AR $@
 	$(quiet)rm -f $@ && ar qcsD $@ $(filter %.o,$^)
@@ -26,8 +26,8 @@ INSTALLED_SINKS = $(filter-out %_test.c %_test.def %_testkit.c %_testkit.h sinks
     $(shell find sinks -name hosts -prune -o -name '*.[ch]' -print -o -name '*.def' -print))
 INSTALLED_SCENARIOS = $(shell find scenarios -name corpus -prune -o -name '*.json' -print \
     -o -name '*.jsonl' -print -o -name '*.tape' -print) $(wildcard scenarios/new_sink*/*.in)
-# The list of bugs links to the programs that confirm them.
-INSTALLED_PAGES = README.md $(wildcard tools/cases/fixtures/upstream/*.*) \
+# The manual links to these programs.
+INSTALLED_PAGES = README.md $(wildcard tools/cases/fixtures/upstream/*.*) tools/cases/fixtures/apis/events_api.py \
     $(shell find docs -name target -prune -o -type f -print)
 ROOT = $(DESTDIR)$(PREFIX)
 # Install files below a folder of the prefix, by their paths in the tree.

@@ -70,7 +70,10 @@ static bool has_method(const struct failure_table *table, struct bytes name)
     for (size_t i = 0; i < catalogue_model_count; i++) {
         const struct port_service *service = catalogue_models[i]->service;
         for (size_t k = 0; k < service->method_count; k++) {
-            has |= failure_table_serves(table, service->name) &&
+            /* S3 is a front end of the model of Cloud Storage. */
+            const bool is_front_end =
+                failure_table_serves(table, "s3") && strcmp(service->name, "storage") == 0;
+            has |= (is_front_end || failure_table_serves(table, service->name)) &&
                    words_equal(name, service->methods[k]->name);
         }
     }

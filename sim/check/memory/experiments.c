@@ -184,7 +184,7 @@ static void conclude(const struct experiment *experiment, struct board *board)
                                result->extent,
                                design->scale->unit,
                                design->circumstances,
-                               is_settled ? "" : "; make sure that it has a bound"));
+                               is_settled ? "" : ", and may have no bound"));
     }
 }
 

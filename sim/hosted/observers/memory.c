@@ -125,12 +125,11 @@ void memory_watch_hear(struct hosted *hosted, json_t *reply)
         }
     }
     if (undecided != NULL && !watch->is_found) {
-        const char *note =
-            text_format(&hosted->scratch,
-                        "%s kept growing over %" PRIu32 " %s; make sure that it has a bound",
-                        undecided,
-                        span,
-                        series_table[watch->series].words);
+        const char *note = text_format(&hosted->scratch,
+                                       "%s kept growing over %" PRIu32 " %s, and may have no bound",
+                                       undecided,
+                                       span,
+                                       series_table[watch->series].words);
         hosted_note(hosted, note);
         board_count(
             hosted->board, &hosted->board->growing, note, series_table[watch->series].trial);

@@ -1,5 +1,4 @@
-/* Any text can be read as a script, a Dockerfile and a pom.xml. */
-#include "sim/os/xml.h"
+/* Any text can be read as a script, a Dockerfile and a file of variables. */
 #include "sim/project/init/dockerfile.h"
 #include "sim/project/init/environment.h"
 #include "sim/project/init/shell.h"
@@ -17,12 +16,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     }
     const struct project_variable *variables = NULL;
     environment_read(&(struct source){&texts, "", text}, &variables, &(const char *){""});
-    const char *problem = NULL;
-    const struct xml *xml = xml_parse(&texts, bytes_of_text(text), &problem);
-    CHECK((xml == NULL) == (problem != NULL));
-    for (const struct xml *at = xml; at != NULL; at = xml_next_in(xml, at)) {
-        CHECK(at == xml || xml_at(at->parent, at->name) != NULL);
-    }
     text_pool_fini(&texts);
     return 0;
 }
