@@ -188,12 +188,13 @@ void span_unescape(struct bytes string, struct byte_writer *writer)
     }
 }
 
-/* Whether a string has these characters, however it escapes them. */
+/* Whether a string has these characters, however it escapes them. The text may also be the raw name of a member. */
 static bool spells(struct bytes string, struct bytes text)
 {
     struct bytes rest = span_raw(string);
-    if (rest.size == 0 || memchr(rest.data, '\\', rest.size) == NULL) {
-        return bytes_equal(rest, text);
+    const bool is_equal = bytes_equal(rest, text);
+    if (is_equal || rest.size == 0 || memchr(rest.data, '\\', rest.size) == NULL) {
+        return is_equal;
     }
     while (rest.size > 0) {
         uint8_t character[4];

@@ -28,10 +28,7 @@ merge_objects(struct text_pool *pool, const struct bytes sides[2], uint32_t dept
     for (size_t i = 0; i < 2; i++) {
         struct bytes rest = sides[i];
         for (struct bytes name = {0}, value = {0}; span_next_member(&rest, &name, &value);) {
-            struct byte_writer key;
-            byte_writer_init(&key, text_memory(pool, name.size, 1), name.size);
-            span_unescape(name, &key);
-            const struct bytes other = span_member_named(sides[1 - i], byte_writer_view(&key));
+            const struct bytes other = span_member(sides[1 - i], text_copy(pool, span_raw(name)));
             if (i == 0 || other.size == 0) {
                 buffer_append(&members, bytes_of_text(members.size > 0 ? "," : ""));
                 buffer_append(&members, name);
