@@ -24,6 +24,7 @@ static const char *at(struct workshop *workshop, const char *name)
 /* Run the binary with the words of a line ("@name" is a file in the folder); its exit status. */
 static int run(struct workshop *workshop, const char *line)
 {
+    /* NOLINTNEXTLINE(concurrency-mt-unsafe): a test has one thread */
     const char *words[WORDS_MAX] = {getenv("SINKPROOF")};
     size_t count = 1;
     const char *start = line;
