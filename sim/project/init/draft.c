@@ -116,6 +116,22 @@ static void put_samples(struct draft *draft, const struct project_program *progr
     put_comment(draft, "message-schema: order.avsc    # to send them as Avro or protobuf");
 }
 
+/* Only this name and place leave no doubt. Code that names the file probably runs it itself. */
+static void put_schema(struct draft *draft, const struct project_program *program)
+{
+    const struct source schema = project_source_in(draft->project, program->module, "schema.sql");
+    bool is_needed = source_mentions(&schema, "CREATE TABLE|create table");
+    for (size_t i = 0; is_needed && i < program->code.count; i++) {
+        is_needed = !source_mentions(&program->code.files[i].source, "schema.sql");
+    }
+    if (is_needed) {
+        GUESS(draft, "The tables are those of %s.", schema.path);
+        draft_set(draft, "schema", schema.path);
+    } else {
+        put_comment(draft, "schema: schema.sql    # your tables, or a folder of migrations");
+    }
+}
+
 static void put_build(struct draft *draft, const struct project_program *program)
 {
     if (program->build_or_null != NULL) {
@@ -163,7 +179,7 @@ static void put_worker(struct draft *draft, const struct project_program *progra
     put_words(draft, "command", words, true);
     put_samples(draft, program);
     put_variables(draft, program);
-    put_comment(draft, "schema: schema.sql    # your tables, or a folder of migrations");
+    put_schema(draft, program);
     put_comment(draft, "guarantee: effectively-once    # the default is at-least-once");
     put_comment(draft,
                 "subscription: subscription.yaml    # from gcloud pubsub subscriptions describe");

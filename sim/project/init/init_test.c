@@ -78,6 +78,10 @@ static void a_declared_command_is_moved_out_of_its_container(void **state)
          "  b: {build: {context: .}, command: [python, -m, shop.take], environment: [TOPIC=t]}\n"
          AT("Dockerfile") "FROM python\n" AT("api.py") "serve()\n" AT("shop/take.py") PYTHON_READER,
          {"command: [python3, \"-m\", shop.take]\n", "TOPIC: t\n"}},
+        {AT("Procfile") "worker: python w.py\n" AT("w.py") PYTHON_MAIN
+         AT("schema.sql") "CREATE TABLE orders (id text);\n", {"\n    schema: schema.sql\n"}},
+        {AT("Procfile") "worker: python w.py\n" AT("w.py") "migrate('schema.sql')\n" PYTHON_MAIN
+         AT("schema.sql") "CREATE TABLE orders (id text);\n", {"# schema: schema.sql"}},
         {AT("Procfile") "web: node api.js\nworker: cross-env QUEUE=q npm run take -- --fast\n"
          AT("package.json") "{\"scripts\": {\"take\": \"node --no-warnings take.js\"}}"
          AT("api.js") "listen();\n" AT("take.js") "require('./lib/orders').start();\n"
