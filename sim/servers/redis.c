@@ -80,6 +80,9 @@ static const char *const *start_words(struct server_pool *server, struct text_po
                                  "",
                                  "--loglevel",
                                  "warning",
+                                 /* Its timed waits would spin, since the clock is the run's. */
+                                 "--jemalloc-bg-thread",
+                                 "no",
                                  NULL};
     return server_words(pool, words);
 }

@@ -14,7 +14,9 @@ import os, site, sys
 site.getsitepackages = lambda: [os.environ["LIBRARIES"]]
 sys.path.append(os.environ["LIBRARIES"])
 from sinkproof.worker import libraries
+sys.dont_write_bytecode, sys.pycache_prefix = False, None
 libraries.preload([])
+sys.dont_write_bytecode = True
 """
 
 SHARED = {
@@ -47,8 +49,13 @@ LATE = {
 
 
 @pytest.fixture(scope="module")
-def preloaded(tmp_path_factory):
-    own, libraries, cache = map(tmp_path_factory.mktemp, ["own", "libraries", "cache"])
+def libraries(tmp_path_factory):
+    return tmp_path_factory.mktemp("libraries")
+
+
+@pytest.fixture(scope="module")
+def preloaded(tmp_path_factory, libraries):
+    own, cache = map(tmp_path_factory.mktemp, ["own", "cache"])
     for name, source in (SHARED | UNSHARED | LATE).items():
         (libraries / f"{name}.py").write_text(source)
     (record := libraries / "shop-1.dist-info").mkdir()
@@ -81,3 +88,8 @@ def test_a_harmless_import_is_shared(preloaded, name):
 @pytest.mark.parametrize("name", [*UNSHARED, *LATE, "settings"])
 def test_an_import_that_may_differ_is_left_to_each_attempt(preloaded, name):
     assert name not in preloaded
+
+
+@pytest.mark.usefixtures("preloaded")
+def test_such_an_import_is_compiled_only_once(libraries):
+    assert list(libraries.glob("__pycache__/draws.*.pyc"))

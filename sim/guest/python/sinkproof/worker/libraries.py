@@ -5,6 +5,7 @@ Well-known ones are found in its source, without running any of it. The first ru
 
 import ast
 import contextlib
+import importlib.machinery
 import importlib.util
 import json
 import os
@@ -103,8 +104,17 @@ def _import(name: str) -> None:
         importlib.import_module(name)
 
 
+def _keep_bytecode(imports: import_log.Imports) -> None:
+    """An attempt's writes are undone, so each would compile a library that has no bytecode."""
+    for name, origin in imports.origins.items():
+        if origin.endswith(".py") and not os.path.exists(importlib.util.cache_from_source(origin)):
+            with contextlib.suppress(OSError, SyntaxError):  # The worker's own import reports it.
+                importlib.machinery.SourceFileLoader(name, origin).get_code(name)
+
+
 def _import_learnt() -> None:
     imports = import_log.read()
+    _keep_bytecode(imports)
     if _PATCHERS & imports.origins.keys():
         return
     for name in imports.shared():  # The worker may have changed sys.path.
