@@ -85,7 +85,7 @@ int shim_clock_gettime(clockid_t clock, struct timespec *time)
     }
     int64_t drift = 0;
     if (self != NULL && self->role == ROLE_APPLICATION) {
-        scheduler_spin(SPIN_CLOCK_READ);
+        scheduler_spin(clock == CLOCK_REALTIME ? SPIN_WALL_READ : SPIN_CLOCK_READ);
         drift = interpreter_read_clock(__builtin_return_address(0), clock);
     } else if (self != NULL) {
         /* HotSpot's handshakes spin until the clock has moved. */

@@ -497,13 +497,15 @@ static void wait_in_real_time(struct wait wait)
     scheduler_unlock();
 }
 
-/* The kinds are counted apart, because the runtime itself reads the clock a varying number of times. */
+/* The kinds are counted apart, because the runtime itself reads the monotonic clock a varying number of times. */
 static bool has_spun_too_long(enum spin spin)
 {
     static const struct {
         uint32_t at_first;
         uint32_t between_sleeps;
-    } limits[SPIN_KIND_COUNT] = {[SPIN_CLOCK_READ] = {1000000, 1000}, [SPIN_POLL] = {200, 2}};
+    } limits[SPIN_KIND_COUNT] = {[SPIN_CLOCK_READ] = {1000000, 1000},
+                                 [SPIN_WALL_READ] = {500000, 500},
+                                 [SPIN_POLL] = {200, 2}};
     if (++self->spins[spin] < limits[spin].at_first) {
         return false;
     }
@@ -532,6 +534,7 @@ bool scheduler_wait(struct wait wait)
 {
     const bool is_brief = is_brief_poll(wait);
     const int saved_errno = errno;
+    const int64_t began = all.now;
     const bool is_application = self->role == ROLE_APPLICATION;
     self->is_in_wait = true;
     self->is_stopped =
@@ -541,7 +544,7 @@ bool scheduler_wait(struct wait wait)
         wait_in_real_time(wait);
     } else {
         if (wait.deadline > all.now) {
-            self->spins[SPIN_CLOCK_READ] = self->spins[SPIN_POLL] = self->yields = 0;
+            self->spins[SPIN_POLL] = self->yields = 0;
             wait.deadline = stretched_deadline(wait);
         } else if (is_application && has_spun_too_long(SPIN_POLL)) {
             wait.deadline = all.now + MILLISECOND;
@@ -549,6 +552,10 @@ bool scheduler_wait(struct wait wait)
         block(wait);
     }
     await_turn();
+    /* A loop that allocates waits for the collector again and again, which takes no virtual time. */
+    if (all.now > began) {
+        self->spins[SPIN_CLOCK_READ] = self->spins[SPIN_WALL_READ] = 0;
+    }
     self->drift = 0;
     self->is_in_wait = false;
     const bool has_timed_out = self->has_timed_out;

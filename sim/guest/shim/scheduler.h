@@ -32,6 +32,7 @@ enum role {
 
 enum spin {
     SPIN_CLOCK_READ = 0,
+    SPIN_WALL_READ,
     SPIN_POLL,
     SPIN_KIND_COUNT
 };
@@ -100,7 +101,7 @@ struct thread {
     uint64_t first_ticket;
     uint64_t rank;                   /* in a shuffled order, the lowest goes first */
     uint64_t ranks;                  /* the sequence of the ranks that it gives out */
-    uint32_t spins[SPIN_KIND_COUNT]; /* since it last waited for something in the future */
+    uint32_t spins[SPIN_KIND_COUNT]; /* since its last wait that was no part of a spin */
     uint32_t yields;
     uint32_t delays;  /* at points of preemption, since it last waited for anything else */
     bool is_leftover; /* it had a deadline when the last seed came */

@@ -305,9 +305,21 @@ static void *set_later(void *flag)
     return NULL;
 }
 
+static void *collect(void *nothing)
+{
+    return nothing;
+}
+
 static void child_busy_waits_end(void)
 {
     for (const int64_t end = now() + SECOND; now() < end;) {
+    }
+    sleep(1);
+    int rounds = 0;
+    for (const int64_t end = now() + SECOND; now() < end;) {
+        if (++rounds % 100000 == 0) {
+            EXPECT(rounds < 10000000 && pthread_join(start(collect, NULL), NULL) == 0);
+        }
     }
     atomic_bool flag = false;
     start(set_later, &flag);
