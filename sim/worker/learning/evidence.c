@@ -168,8 +168,12 @@ static const char *last_lines(struct text_pool *texts, const char *log_or_null)
 {
     struct bytes log = bytes_of_text(log_or_null == NULL ? "" : log_or_null);
     const char *text = log.size == 0 ? "" : "\n  its last output:";
-    while (log.size > 0) {
+    for (struct bytes previous = {0}; log.size > 0;) {
         struct bytes line = words_split(&log, '\n');
+        if (bytes_equal(line, previous)) {
+            continue;
+        }
+        previous = line;
         const char *indent = words_skip(&line, "\t") ? "    " : "";
         text = text_format(texts, "%s\n  | %s%s", text, indent, words_printable(texts, line));
     }

@@ -111,7 +111,8 @@ static nanos lookup_time(const struct inquiry *inquiry)
     const struct traced_run *run = inquiry->run;
     uint32_t count = 0;
     for (uint32_t at = inquiry->end; at-- > 0;) {
-        if (trace_entry(run, at)->kind != WIRE_ISSUED) {
+        /* The client's own threads may go on fetching. */
+        if (trace_entry(run, at)->kind != WIRE_ISSUED || trace_is_call(run, at, "Fetch")) {
             continue;
         }
         if (!trace_is_call(run, at, "Metadata")) {
@@ -134,7 +135,7 @@ static void diagnose_endless_commit(struct inquiry *inquiry)
     }
     inquiry->diagnosis.why_or_null =
         text_format(inquiry->run->texts,
-                    "it only asks for metadata, at %" PRIu64 " ms for each round trip",
+                    "it keeps asking for metadata, at %" PRIu64 " ms for each round trip",
                     round_trip / MS(1));
     inquiry->diagnosis.hazard = HAZARD_ENDLESS_COMMIT;
 }
