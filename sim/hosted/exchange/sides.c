@@ -136,7 +136,6 @@ const char *sides_prepare(struct hosted *hosted, const struct options *options)
     old.sink = options->upgrade_from != NULL ? options->upgrade_from : options->sink;
     old.classpath =
         options->upgrade_classpath != NULL ? options->upgrade_classpath : options->classpath;
-    old.given[OPTION_TLS] = false;
     old.given[OPTION_DEBUG_PORT] = false;
     if (engine_of(&old, old.sink) != hosted->launch.engine) {
         return text_format(pool, "--upgrade-from %s: allowed: a sink of the same kind", old.sink);
@@ -144,6 +143,7 @@ const char *sides_prepare(struct hosted *hosted, const struct options *options)
     struct launch launch = {0};
     const char *problem = launch_prepare(pool, &old, hosted->launch.engine, &launch);
     temporary_folder_remove(&launch.folders);
+    tls_destroy(launch.tls_or_null);
     if (problem != NULL) {
         return text_format(pool, "the old side: %s", problem);
     }
