@@ -154,10 +154,10 @@ static enum status check_sink(struct generator *generator, const struct caller *
     check->comparison_or_null = caller->comparison_or_null;
     if (status == STATUS_OK && check->comparison_or_null != NULL) {
         comparison_run(check->comparison_or_null, generator);
-        if (!check->comparison_or_null->is_near) {
-            status = choice_report_idle(
-                session->options, generator->name, "only in code that this check does not use");
-            sql_job_keep_status(caller->job_or_null, status, "not affected");
+        const char *why = check->comparison_or_null->why_ends_or_null;
+        if (why != NULL) {
+            status = choice_report_idle(session->options, generator->name, why);
+            sql_job_keep_status(caller->job_or_null, status, "no finding");
             return status;
         }
     }

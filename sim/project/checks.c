@@ -159,6 +159,13 @@ static enum status plan_checks(const struct request *request, command_runner *ru
     return status;
 }
 
+/* The checks of a change are one search. */
+static bool has_enough(const struct request *request)
+{
+    const char *stop_at = project_check_value(&request->given, OPTION_STOP_AT);
+    return request->ledger_or_null->has_failed && stop_at != NULL && strcmp(stop_at, "any") == 0;
+}
+
 static enum status run_selected(const struct request *request, command_runner *run)
 {
     const bool are_several = request->name_count != 1 && request->checks->next != NULL;
@@ -169,7 +176,7 @@ static enum status run_selected(const struct request *request, command_runner *r
             continue;
         }
         const char *result = "not run";
-        if (!interrupt_is_pending()) {
+        if (!interrupt_is_pending() && !has_enough(request)) {
             if (are_several) {
                 (void)printf("%s== %s ==\n", summary[0] == '\0' ? "" : "\n", check->name);
                 (void)fflush(stdout);

@@ -28,10 +28,11 @@ jobs:
       - run: |
           for folder in base/gate gate; do
             mvn -q -f "$folder" dependency:copy-dependencies -DoutputDirectory=lib
+            unzip -qo "$folder"/connector/*-base*.jar 'io/*' -d "$folder/classes"
             javac -g -proc:none -d "$folder/classes" \
               -cp "$folder/connector/*:$folder/lib/*:$(sinkproof --print-jar)" "$folder"/*.java
           done
-      - run: sinkproof check --base ../base/gate
+      - run: sinkproof check --base ../base/gate --stop-at any
         working-directory: gate
       - uses: actions/upload-artifact@v4
         if: failure()
@@ -63,6 +64,7 @@ jobs:
         with: {name: connector, path: gate/connector}
       - run: pipx install "$SINKPROOF_WHEEL"
       - run: mvn -q dependency:copy-dependencies -DoutputDirectory=lib
+      - run: unzip -qo connector/*-base*.jar 'io/*' -d classes
       - run: javac -g -proc:none -d classes -cp "connector/*:lib/*:$(sinkproof --print-jar)" *.java
       - run: sinkproof check ${{ matrix.checks }}
       - uses: actions/upload-artifact@v4

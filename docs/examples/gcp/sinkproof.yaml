@@ -20,9 +20,6 @@ checks:
   spanner-sql: {target: spanner.sql, table: in_order}
   tasks-sql: {target: tasks.sql, table: named}
 
-  # From the Pub/Sub source to the exactly-once sink. The source may deliver a message twice.
-  job: {target: GcpJob, run: true, records: scans.jsonl, guarantee: at-least-once}
-
   # Options that bring in further calls, whose failures the checklist tries.
   bigquery-cdc: {target: GcpChanges, checklist: true}
   bigquery-parquet: {target: options.sql, table: parquet, checklist: true}
@@ -58,3 +55,6 @@ checks:
   spanner-shapes: {target: shapes.sql, table: stock, seeds: 1-40}
   spanner-long-keys: {target: shapes.sql, table: shelves, seeds: 1-40}
   tasks-shapes: {target: shapes.sql, table: tasks, seeds: 1-40}
+
+  # From the Pub/Sub source to the exactly-once sink. The source may deliver a message twice.
+  job: {target: GcpJob, run: true, records: scans.jsonl, guarantee: at-least-once}

@@ -110,15 +110,12 @@ static bool has_run(const struct code *code, const char *file)
     return has;
 }
 
-bool change_is_near(const struct change *change, const struct code *code)
+bool change_is_near(json_t *method, const struct code *code)
 {
-    bool is = code->count == 0 || json_array_size(change->others) > 0;
-    for (size_t i = 0; i < json_array_size(change->methods) && !is; i++) {
-        json_t *around = json_object_get(json_array_get(change->methods, i), "around");
-        is = around == NULL;
-        for (size_t k = 0; k < json_array_size(around) && !is; k++) {
-            is = has_run(code, json_string_value(json_array_get(around, k)));
-        }
+    json_t *around = json_object_get(method, "around");
+    bool is = code->count == 0 || around == NULL;
+    for (size_t i = 0; i < json_array_size(around) && !is; i++) {
+        is = has_run(code, json_string_value(json_array_get(around, i)));
     }
     return is;
 }

@@ -42,8 +42,8 @@ const struct code_line *change_find_line(const struct code *code, json_t *method
 /* The path under which the host lists the file of a changed method, or NULL. */
 const char *change_find_file(const struct code *code, json_t *method);
 
-/* False if it is known that none of the code around the change has run. */
-bool change_is_near(const struct change *change, const struct code *code);
+/* False if it is known that none of the code around a changed method has run. */
+bool change_is_near(json_t *method, const struct code *code);
 
 /* Whether call_site's lines of code, such as "A.java:12 < 40 < B.java:7", pass through a changed method. */
 bool change_has_frame(const struct change *change, const char *frames);

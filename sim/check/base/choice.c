@@ -5,6 +5,7 @@
 #include "reports/text.h"
 #include "sim/check/base/listing.h"
 #include "sim/check/findings/last_findings.h"
+#include "sim/check/stages/stage.h"
 #include "sim/os/out_folder.h"
 #include "sim/sweep/command.h"
 #include "sim/sweep/output.h"
@@ -15,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void print_idle(const struct report_run *run)
+static void print_idle(const struct report_run *run, bool has_effect)
 {
     const struct report_scope *scope = run->scope_or_null;
     if (run->questions != NULL) {
@@ -23,7 +24,10 @@ static void print_idle(const struct report_run *run)
             stdout, run, (struct report_view){output_style(), REPORT_DETAIL_BRIEF, NULL});
         return;
     }
-    (void)printf("%s: no finding: the change has no effect on this check\n", report_title(run));
+    (void)printf("%s: no finding: %s\n",
+                 report_title(run),
+                 has_effect ? "this check adds nothing to the search"
+                            : "the change has no effect on this check");
     report_pass_line(stdout, "change", "%s", scope->change_or_null);
     for (size_t i = 0; i < scope->limit_count; i++) {
         report_pass_line(stdout, "not tested", "%s", scope->limits[i]);
@@ -75,7 +79,7 @@ enum status choice_report_idle(const struct options *options, const char *name, 
     }
     question_withhold_verdict(&run);
     if (status == STATUS_OK) {
-        print_idle(&run);
+        print_idle(&run, ledger->has_searched);
         last_findings_keep(&session, &run);
         status = status_worse(summary_status(&run), result_page_write(&session, &run));
         status = status_worse(status, run_reports_write(&session, &run, 1, NULL));
@@ -120,7 +124,15 @@ static enum status run_chosen(struct text_pool *texts, struct options *options)
         complain("check: %s", problem);
         return STATUS_USAGE;
     }
-    return command_check(options);
+    /* A few seeds do not spare a later check its search. */
+    struct change_ledger *ledger = options->ledger_or_null;
+    json_t *searched = ledger->searched;
+    const bool is_search = stages_include_all(options) || options->given[OPTION_CHECKLIST];
+    ledger->searched = is_search ? json_incref(searched) : json_deep_copy(searched);
+    const enum status status = command_check(options);
+    json_decref(ledger->searched);
+    ledger->searched = searched;
+    return status;
 }
 
 enum status choice_run(struct options *options, options_adjuster *adjust)

@@ -8,7 +8,7 @@
 /* `check --base`, from the options as the parser leaves them. Without a ledger in them, it is the only check. */
 MUST_USE enum status choice_run(struct options *options, options_adjuster *adjust);
 
-/* Report a check that has found itself far from the change, in its first runs or without any. It may still be the
+/* Report a check that ends after its first runs, or without any. It may still be the
  * one that asks about lines which no check has run. */
 MUST_USE enum status
 choice_report_idle(const struct options *options, const char *name, const char *why);

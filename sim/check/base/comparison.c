@@ -7,6 +7,7 @@
 #include "sim/check/subject.h"
 #include "sim/sweep/line_coverage.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -19,8 +20,9 @@
 /* Another check may be the one that the change is for. */
 static bool may_be_elsewhere(const struct change_ledger *ledger)
 {
-    return ledger->reaching_count > 1 && ledger->build.kind == BASE_FLINK &&
-           json_array_size(ledger->change.others) == 0;
+    const enum base_kind kind = ledger->build.kind;
+    return ledger->reaching_count > 1 && json_array_size(ledger->change.others) == 0 &&
+           (kind == BASE_FLINK || kind == BASE_CONNECT || kind == BASE_JOB);
 }
 
 /* A seed after those of the pilot of steering.h is a neighbour, whoever asks for it. */
@@ -32,7 +34,7 @@ static bool steers(const struct options *options)
 
 void comparison_open(struct comparison *comparison, const struct options *options)
 {
-    *comparison = (struct comparison){.ledger = options->ledger_or_null, .is_near = true};
+    *comparison = (struct comparison){.ledger = options->ledger_or_null};
     comparison->peer_or_null = &comparison->peer;
     peer_start(&comparison->peer, options);
     if (!may_be_elsewhere(comparison->ledger)) {
@@ -47,13 +49,6 @@ void comparison_close(struct comparison *comparison)
     if (comparison->upgrade_or_null != NULL) {
         check_subject_close(comparison->upgrade_or_null);
     }
-}
-
-static struct code add_code(struct comparison *comparison, struct session *session)
-{
-    const struct code code = line_coverage_since_reset(session->hosted_or_null, &session->texts);
-    change_ledger_add_code(comparison->ledger, &code);
-    return code;
 }
 
 static uint32_t at_most(uint32_t value, uint32_t limit)
@@ -126,15 +121,47 @@ static void follow_guard(struct generator *generator, json_t *base)
     }
 }
 
-static bool is_near(struct comparison *comparison, struct generator *generator, json_t *digests)
+/* A run that does not pass needs the whole check, which explains it. */
+static enum change_part part_after(struct comparison *comparison,
+                                   struct generator *generator,
+                                   uint32_t seeds,
+                                   json_t *digests)
 {
-    pilot_continue(generator, SEEDS_TO_SEE_CODE, digests);
-    const struct code code = add_code(comparison, generator->session);
-    bool is = change_is_near(&comparison->ledger->change, &code);
+    struct session *session = generator->session;
+    pilot_continue(generator, seeds, digests);
+    const struct code code = line_coverage_since_reset(session->hosted_or_null, &session->texts);
+    const enum change_part part = change_ledger_take_part(comparison->ledger, &code);
+    bool passes = seeds > 0 && json_array_size(digests) >= seeds;
     for (size_t i = 0; i < json_array_size(digests); i++) {
-        is |= json_string_value(json_array_get(digests, i))[0] == PILOT_FAILED;
+        passes &= json_string_value(json_array_get(digests, i))[0] != PILOT_FAILED;
     }
-    return is;
+    return passes ? part : CHANGE_PART_NEW;
+}
+
+/* Checks of one connector share most of their code, and one search of it suffices. */
+static const char *
+why_ends(struct comparison *comparison, struct generator *generator, json_t *digests)
+{
+    const struct options *options = generator->session->options;
+    const uint32_t seeds =
+        options->given[OPTION_SEEDS] && pilot_size(generator) > 0
+            ? (uint32_t)(options->seeds.last < SEEDS_PLAIN ? options->seeds.last : SEEDS_PLAIN)
+            : pilot_size(generator);
+    enum change_part part =
+        part_after(comparison, generator, at_most(seeds, SEEDS_TO_SEE_CODE), digests);
+    if (part == CHANGE_PART_NONE) {
+        return "only in code that this check does not use";
+    }
+    comparison->ledger->has_searched = true;
+    if (part == CHANGE_PART_KNOWN) {
+        part = part_after(comparison, generator, seeds, digests);
+    }
+    return part == CHANGE_PART_NEW
+               ? NULL
+               : text_format(&generator->session->texts,
+                             "its first %" PRIu32 " seeds run no line of the changed files that "
+                             "earlier checks have not searched",
+                             seeds);
 }
 
 static void compare(struct comparison *comparison, struct generator *generator, json_t *digests)
@@ -144,7 +171,9 @@ static void compare(struct comparison *comparison, struct generator *generator, 
         pilot_continue(generator, pilot_size(generator), digests);
     }
     if (session->hosted_or_null != NULL && json_array_size(digests) > 0) {
-        (void)add_code(comparison, session);
+        const struct code code =
+            line_coverage_since_reset(session->hosted_or_null, &session->texts);
+        change_ledger_add_code(comparison->ledger, &code);
     }
     json_t *base = peer_reply(&comparison->peer);
     if (base == NULL) {
@@ -162,12 +191,12 @@ void comparison_run(struct comparison *comparison, struct generator *generator)
 {
     json_t *digests = json_array();
     if (may_be_elsewhere(comparison->ledger)) {
-        comparison->is_near = is_near(comparison, generator, digests);
-        if (comparison->is_near) {
+        comparison->why_ends_or_null = why_ends(comparison, generator, digests);
+        if (comparison->why_ends_or_null == NULL) {
             peer_ask_build(&comparison->peer, steers(generator->session->options));
         }
     }
-    if (comparison->is_near) {
+    if (comparison->why_ends_or_null == NULL) {
         comparison->ledger->has_searched = true;
         compare(comparison, generator, digests);
     }

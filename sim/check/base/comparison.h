@@ -23,7 +23,7 @@ struct comparison {
     struct change_ledger *ledger;
     struct base_peer
         *peer_or_null; /* NULL in the check of the upgrade, which has the base as its old side */
-    bool is_near;      /* the check runs code around the change */
+    const char *why_ends_or_null; /* the check needs no search of its own */
     bool is_base_stateless;
     uint32_t compared; /* seeds */
     uint32_t differing;

@@ -14,6 +14,7 @@ void change_ledger_init(struct change_ledger *ledger)
     ledger->answers = json_object();
     ledger->askers = json_object();
     ledger->lines = json_object();
+    ledger->searched = json_object();
 }
 
 void change_ledger_fini(struct change_ledger *ledger)
@@ -21,6 +22,7 @@ void change_ledger_fini(struct change_ledger *ledger)
     json_decref(ledger->answers);
     json_decref(ledger->askers);
     json_decref(ledger->lines);
+    json_decref(ledger->searched);
 }
 
 static size_t method_count(const struct change_ledger *ledger)
@@ -75,11 +77,71 @@ static void add_line(struct change_ledger *ledger, const char *key, bool has_run
     }
 }
 
+/* Returns whether the key is new. */
+static bool add_searched(struct change_ledger *ledger, json_t *method, const char *key)
+{
+    const char *file = change_text(method, "file");
+    if (json_object_get(ledger->searched, file) == NULL) {
+        (void)json_object_set_new(ledger->searched, file, json_object());
+    }
+    json_t *keys = json_object_get(ledger->searched, file);
+    return json_object_get(keys, key) == NULL && json_object_set_new(keys, key, json_true()) == 0;
+}
+
+/* Returns whether a line of the method's file has run for the first time. */
+static bool add_file(struct change_ledger *ledger, const struct code *code, json_t *method)
+{
+    struct text_pool texts = {0};
+    const char *file = change_find_file(code, method);
+    bool has_new = false;
+    for (size_t i = 0; file != NULL && i < code->count; i++) {
+        const struct code_method *at = &code->methods[i];
+        for (size_t k = strcmp(at->file, file) == 0 ? at->line_count : 0; k > 0; k--) {
+            const struct code_line *line = &at->lines[k - 1];
+            has_new |=
+                line->has_run && add_searched(ledger, method, key_of(&texts, method, line->number));
+        }
+    }
+    text_pool_fini(&texts);
+    return has_new;
+}
+
+/* No host lists the lines of a connector in a whole job, but the checks of its sinks may have searched them. */
+static bool is_new_to(struct change_ledger *ledger, const struct code *code, json_t *method)
+{
+    if (add_file(ledger, code, method)) {
+        return true;
+    }
+    const bool is_measured =
+        code->count > 0 && json_is_true(json_object_get(method, "is_measured"));
+    if (!is_measured && ledger->build.kind != BASE_JOB) {
+        return true;
+    }
+    return (!is_measured || line_count(method) == 0) &&
+           json_object_get(ledger->searched, change_text(method, "file")) == NULL &&
+           add_searched(ledger, method, "");
+}
+
+enum change_part change_ledger_take_part(struct change_ledger *ledger, const struct code *code)
+{
+    bool is_near = false;
+    bool is_new = false;
+    for (size_t i = 0; i < method_count(ledger); i++) {
+        if (change_is_near(method_at(ledger, i), code)) {
+            is_near = true;
+            is_new |= is_new_to(ledger, code, method_at(ledger, i));
+        }
+    }
+    change_ledger_add_code(ledger, code);
+    return is_new ? CHANGE_PART_NEW : is_near ? CHANGE_PART_KNOWN : CHANGE_PART_NONE;
+}
+
 void change_ledger_add_code(struct change_ledger *ledger, const struct code *code)
 {
     struct text_pool texts = {0};
     for (size_t i = 0; i < method_count(ledger) && code->count > 0; i++) {
         json_t *method = method_at(ledger, i);
+        (void)add_file(ledger, code, method);
         const bool is_listed = change_find_file(code, method) != NULL;
         if (is_listed || json_is_true(json_object_get(method, "is_measured"))) {
             add_line(ledger, key_of(&texts, method, 0), is_listed);

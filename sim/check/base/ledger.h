@@ -18,6 +18,8 @@ struct change_ledger {
     json_t *answers; /* see listing.h */
     json_t *askers; /* by file: the last `check` that reaches it, and the `methods` that any does */
     json_t *lines;  /* by "FILE:LINE", for those that a host has listed: whether it has run */
+    json_t *
+        searched; /* by file: the lines of it that have run, as keys, once a check has had its budget for it */
     /* of the check in progress */
     struct base_build build;
     struct change change;
@@ -32,6 +34,16 @@ void change_ledger_fini(struct change_ledger *ledger);
 /* The functions below are about the check in progress. Its name is NULL outside a project. */
 void change_ledger_plan(struct change_ledger *ledger, const char *name_or_null);
 void change_ledger_add_code(struct change_ledger *ledger, const struct code *code);
+
+/* What the first runs of a check show of its part in the change. */
+enum change_part {
+    CHANGE_PART_NONE = 0,
+    CHANGE_PART_KNOWN, /* it is near, but runs only lines of the changed files that earlier checks have run */
+    CHANGE_PART_NEW,
+};
+
+/* Adds the code too. A check whose part is new must then search with its whole budget. */
+enum change_part change_ledger_take_part(struct change_ledger *ledger, const struct code *code);
 
 /* One for each file that it is the last to reach, if changed lines of that have never run. */
 struct report_question *change_ledger_questions(const struct change_ledger *ledger,
