@@ -21,6 +21,32 @@ bool change_is_empty(const struct change *change)
     return json_array_size(change->methods) + json_array_size(change->others) == 0;
 }
 
+static bool have_same(json_t *a, json_t *b, const char *key)
+{
+    return json_equal(json_object_get(a, key), json_object_get(b, key));
+}
+
+/* A renamed method keeps its digest. */
+static bool is_replaced(json_t *old, json_t *new)
+{
+    return have_same(old, new, "file") &&
+           (have_same(old, new, "name") || have_same(old, new, "digest")) &&
+           json_array_size(json_object_get(new, "lines")) >=
+               json_array_size(json_object_get(old, "lines"));
+}
+
+void change_keep_removals(struct change *back, const struct change *forth)
+{
+    for (size_t i = json_array_size(back->methods); i > 0; i--) {
+        bool is = false;
+        for (size_t k = 0; k < json_array_size(forth->methods) && !is; k++) {
+            is = is_replaced(json_array_get(back->methods, i - 1),
+                             json_array_get(forth->methods, k));
+        }
+        (void)(is && json_array_remove(back->methods, i - 1) == 0);
+    }
+}
+
 const char *change_question_id(struct text_pool *texts, const char *start, uint64_t digest)
 {
     return question_id(

@@ -24,6 +24,9 @@ struct change {
 
 void change_fini(struct change *change);
 
+/* Of the change from the new build back to the base, keep the methods that have lost lines. */
+void change_keep_removals(struct change *back, const struct change *forth);
+
 bool change_is_empty(const struct change *change);
 
 /* Such as "Writer.java (flush) and 2 more". */

@@ -135,6 +135,22 @@ static enum status run_chosen(struct text_pool *texts, struct options *options)
     return status;
 }
 
+static const char *compare(struct text_pool *texts, const struct options *options)
+{
+    struct change_ledger *ledger = options->ledger_or_null;
+    const char *problem =
+        listing_compare(texts, options, &ledger->build, ledger->answers, &ledger->change);
+    if (problem == NULL && json_array_size(ledger->change.methods) > 0 &&
+        ledger->build.kind != BASE_JOB) {
+        struct change *removals = &ledger->removals_or_null->change;
+        struct base_build back = ledger->build;
+        back.code = (struct base_pair){ledger->build.code.new, ledger->build.code.old};
+        problem = listing_compare(texts, options, &back, ledger->answers, removals);
+        change_keep_removals(removals, &ledger->change);
+    }
+    return problem;
+}
+
 enum status choice_run(struct options *options, options_adjuster *adjust)
 {
     struct text_pool texts = {0};
@@ -148,20 +164,19 @@ enum status choice_run(struct options *options, options_adjuster *adjust)
     ledger->has_more_tables = false;
     const char *problem = misuse(&texts, options);
     problem = problem != NULL ? problem : base_build_find(&texts, options, &ledger->build);
-    if (problem == NULL) {
-        problem =
-            listing_compare(&texts, options, &ledger->build, ledger->answers, &ledger->change);
-    }
+    problem = problem != NULL ? problem : compare(&texts, options);
     enum status status = problem == NULL ? STATUS_OK : STATUS_USAGE;
     if (problem != NULL) {
         complain("check: --base \"%s\": %s", options->base, problem);
     } else if (is_alone || ledger->is_planning) {
         change_ledger_plan(ledger, options->check_name_or_null);
+        change_ledger_plan(ledger->removals_or_null, options->check_name_or_null);
     }
     if (status == STATUS_OK && !ledger->is_planning) {
         status = run_chosen(&texts, options);
     }
     change_fini(&ledger->change);
+    change_fini(&ledger->removals_or_null->change);
     if (is_alone) {
         change_ledger_fini(ledger);
     }

@@ -12,10 +12,8 @@
 #include <string.h>
 
 #define SEEDS_TO_SEE_CODE 4u
-/* The first hundred seeds of a hosted sink have each kind of large run. */
-#define SEEDS_PLAIN     100u
-#define NEIGHBOURS      200u
-#define NEIGHBOUR_SHARE 2u /* of the default budget, at most */
+#define NEIGHBOURS        200u
+#define NEIGHBOUR_SHARE   2u /* of the default budget, at most */
 
 /* Another check may be the one that the change is for. */
 static bool may_be_elsewhere(const struct change_ledger *ledger)
@@ -65,7 +63,7 @@ static void choose_seeds(struct comparison *comparison,
 {
     const uint32_t budget = engine_descriptor_of(generator->settings.sink)->seeds_default;
     const bool has_neighbours = comparison->differing > 0;
-    const uint32_t plain = at_most(has_neighbours ? SEEDS_PLAIN : 2 * SEEDS_PLAIN, budget);
+    const uint32_t plain = at_most((has_neighbours ? 1 : 2) * pilot_plain_seeds(generator), budget);
     const uint32_t neighbours = has_neighbours ? at_most(NEIGHBOURS, budget / NEIGHBOUR_SHARE) : 0;
     uint64_t *seeds = text_memory(&generator->session->texts, plain + neighbours, sizeof *seeds);
     uint32_t count = open_count;
@@ -143,10 +141,10 @@ static const char *
 why_ends(struct comparison *comparison, struct generator *generator, json_t *digests)
 {
     const struct options *options = generator->session->options;
+    const uint32_t most = pilot_plain_seeds(generator);
+    const uint32_t own = options->seeds.last < most ? (uint32_t)options->seeds.last : most;
     const uint32_t seeds =
-        options->given[OPTION_SEEDS] && pilot_size(generator) > 0
-            ? (uint32_t)(options->seeds.last < SEEDS_PLAIN ? options->seeds.last : SEEDS_PLAIN)
-            : pilot_size(generator);
+        options->given[OPTION_SEEDS] && pilot_size(generator) > 0 ? own : pilot_size(generator);
     enum change_part part =
         part_after(comparison, generator, at_most(seeds, SEEDS_TO_SEE_CODE), digests);
     if (part == CHANGE_PART_NONE) {
@@ -162,6 +160,23 @@ why_ends(struct comparison *comparison, struct generator *generator, json_t *dig
                              "its first %" PRIu32 " seeds run no line of the changed files that "
                              "earlier checks have not searched",
                              seeds);
+}
+
+static void
+add_code_of_base(struct comparison *comparison, struct text_pool *texts, json_t *reply_or_null)
+{
+    const struct code code = code_read(texts, reply_or_null);
+    change_ledger_add_code(comparison->ledger->removals_or_null, &code);
+}
+
+void comparison_seek_removals(struct comparison *comparison, struct text_pool *texts)
+{
+    if (change_ledger_lacks_line(comparison->ledger->removals_or_null)) {
+        peer_ask_search(&comparison->peer);
+        json_t *reply = peer_reply(&comparison->peer);
+        add_code_of_base(comparison, texts, reply);
+        json_decref(reply);
+    }
 }
 
 static void compare(struct comparison *comparison, struct generator *generator, json_t *digests)
@@ -184,6 +199,7 @@ static void compare(struct comparison *comparison, struct generator *generator, 
     comparison->is_base_stateless = json_is_true(json_object_get(base, "is_stateless"));
     generator->are_rows_valid = json_is_true(json_object_get(base, "takes_rows"));
     follow_guard(generator, base);
+    add_code_of_base(comparison, &session->texts, base);
     json_decref(base);
 }
 

@@ -41,4 +41,7 @@ void comparison_close(struct comparison *comparison);
 /* Before the stages: run the pilot, and steer the generator. */
 void comparison_run(struct comparison *comparison, struct generator *generator);
 
+/* After a search without a finding. It says nothing of removed lines that the same search does not reach in the base. */
+void comparison_seek_removals(struct comparison *comparison, struct text_pool *texts);
+
 #endif

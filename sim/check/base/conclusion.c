@@ -226,6 +226,7 @@ void conclusion_add(struct check *check, struct report_scope *scope, struct repo
     }
     if (run->verdict == REPORT_HOLDS && run->violation_count == 0 &&
         comparison->problem_or_null == NULL && !interrupt_is_pending()) {
+        comparison_seek_removals(check->comparison_or_null, &session->texts);
         restore_state(check, scope, run);
     }
     ledger->has_failed |= run->verdict == REPORT_FAILS;

@@ -8,7 +8,7 @@
 
 #define PLACES_SHOWN 4u
 
-void change_ledger_init(struct change_ledger *ledger)
+static void open_books(struct change_ledger *ledger)
 {
     memset(ledger, 0, sizeof *ledger);
     ledger->answers = json_object();
@@ -17,12 +17,26 @@ void change_ledger_init(struct change_ledger *ledger)
     ledger->searched = json_object();
 }
 
-void change_ledger_fini(struct change_ledger *ledger)
+static void close_books(struct change_ledger *ledger)
 {
     json_decref(ledger->answers);
     json_decref(ledger->askers);
     json_decref(ledger->lines);
     json_decref(ledger->searched);
+}
+
+void change_ledger_init(struct change_ledger *ledger)
+{
+    open_books(ledger);
+    ledger->removals_or_null = memory_take(sizeof *ledger->removals_or_null);
+    open_books(ledger->removals_or_null);
+}
+
+void change_ledger_fini(struct change_ledger *ledger)
+{
+    close_books(ledger->removals_or_null);
+    free(ledger->removals_or_null);
+    close_books(ledger);
 }
 
 static size_t method_count(const struct change_ledger *ledger)
@@ -199,41 +213,65 @@ static void add_unrun(const struct change_ledger *ledger,
     }
 }
 
-static struct report_question
-question_of(struct text_pool *texts, const char *file, const struct unrun *unrun)
+bool change_ledger_lacks_line(const struct change_ledger *ledger)
 {
+    struct text_pool texts = {0};
+    struct unrun unrun = {.places = ""};
+    bool is_unknown = false;
+    for (size_t i = 0; i < method_count(ledger); i++) {
+        json_t *method = method_at(ledger, i);
+        add_unrun(ledger, &texts, method, &unrun);
+        is_unknown |= json_is_true(json_object_get(method, "is_measured")) &&
+                      json_object_get(ledger->lines, key_of(&texts, method, 0)) == NULL;
+    }
+    text_pool_fini(&texts);
+    return is_unknown || unrun.count > 0;
+}
+
+static struct report_question
+question_of(struct text_pool *texts, const char *file, const struct unrun *unrun, bool is_removal)
+{
+    const char *places =
+        text_format(texts,
+                    "%s%s",
+                    unrun->places + strlen(", "),
+                    unrun->count > PLACES_SHOWN
+                        ? text_format(texts, " and %" PRIu32 " more", unrun->count - PLACES_SHOWN)
+                        : "");
     return (struct report_question){
         .id = change_question_id(
             texts,
             text_format(texts,
-                        "change-never-ran/%s",
+                        "%s-never-ran/%s",
+                        is_removal ? "removal" : "change",
                         strrchr(file, '/') == NULL ? file : strrchr(file, '/') + 1),
             unrun->digest),
-        .text = text_format(
-            texts,
-            "No run reached these changed lines or branches: %s%s. Is it safe to "
-            "leave them untested?",
-            unrun->places + strlen(", "),
-            unrun->count > PLACES_SHOWN
-                ? text_format(texts, " and %" PRIu32 " more", unrun->count - PLACES_SHOWN)
-                : ""),
+        .text =
+            is_removal
+                ? text_format(texts,
+                              "No run of the base reached these lines, which the change removes: "
+                              "%s. Is it safe to do without them?",
+                              places)
+                : text_format(texts,
+                              "No run reached these changed lines or branches: %s. Is it safe "
+                              "to leave them untested?",
+                              places),
         .remedy = "give a check the option or the records that lead there; --seeds 1-1000 "
                   "--checklist searches longer",
     };
 }
 
-struct report_question *change_ledger_questions(const struct change_ledger *ledger,
-                                                struct text_pool *texts,
-                                                const char *name_or_null)
+static void add_questions(const struct change_ledger *ledger,
+                          struct text_pool *texts,
+                          const char *name,
+                          struct report_question **questions)
 {
-    struct report_question *questions = NULL;
-    for (void *at = json_object_iter(ledger->askers);
-         at != NULL && !ledger->has_failed && !ledger->has_more_tables;
+    for (void *at = json_object_iter(ledger->askers); at != NULL;
          at = json_object_iter_next(ledger->askers, at)) {
         json_t *asker = json_object_iter_value(at);
         json_t *methods = json_object_get(asker, "methods");
         struct unrun unrun = {.places = ""};
-        if (strcmp(change_text(asker, "check"), name_or_null == NULL ? "" : name_or_null) != 0) {
+        if (strcmp(change_text(asker, "check"), name) != 0) {
             continue;
         }
         for (void *method = json_object_iter(methods); method != NULL;
@@ -241,8 +279,24 @@ struct report_question *change_ledger_questions(const struct change_ledger *ledg
             add_unrun(ledger, texts, json_object_iter_value(method), &unrun);
         }
         if (unrun.count > 0) {
-            questions_add(texts, &questions, question_of(texts, json_object_iter_key(at), &unrun));
+            questions_add(
+                texts,
+                questions,
+                question_of(
+                    texts, json_object_iter_key(at), &unrun, ledger->removals_or_null == NULL));
         }
+    }
+}
+
+struct report_question *change_ledger_questions(const struct change_ledger *ledger,
+                                                struct text_pool *texts,
+                                                const char *name_or_null)
+{
+    struct report_question *questions = NULL;
+    const char *name = name_or_null == NULL ? "" : name_or_null;
+    if (!ledger->has_failed && !ledger->has_more_tables) {
+        add_questions(ledger, texts, name, &questions);
+        add_questions(ledger->removals_or_null, texts, name, &questions);
     }
     return questions;
 }

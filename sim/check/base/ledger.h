@@ -1,7 +1,9 @@
 /* What the checks of one command know about a change.
  *
  * A changed line needs to run in only one check. So all checks are first asked which changed files they can reach,
- * and the last of those for each file asks about the lines that have run in none. */
+ * and the last of those for each file asks about the lines that have run in none.
+ *
+ * Removed lines are the changed lines of the way back, so they have a second ledger, of the base's runs. */
 #ifndef SIM_CHECK_BASE_LEDGER_H
 #define SIM_CHECK_BASE_LEDGER_H
 
@@ -20,6 +22,7 @@ struct change_ledger {
     json_t *lines;  /* by "FILE:LINE", for those that a host has listed: whether it has run */
     json_t *
         searched; /* by file: the lines of it that have run, as keys, once a check has had its budget for it */
+    struct change_ledger *removals_or_null; /* NULL in that second ledger */
     /* of the check in progress */
     struct base_build build;
     struct change change;
@@ -45,7 +48,10 @@ enum change_part {
 /* Adds the code too. A check whose part is new must then search with its whole budget. */
 enum change_part change_ledger_take_part(struct change_ledger *ledger, const struct code *code);
 
-/* One for each file that it is the last to reach, if changed lines of that have never run. */
+/* Whether a changed line whose runs can be counted is not known to have run. */
+bool change_ledger_lacks_line(const struct change_ledger *ledger);
+
+/* For each file that it is the last to reach: one if changed lines have never run, and one if removed lines have not. */
 struct report_question *change_ledger_questions(const struct change_ledger *ledger,
                                                 struct text_pool *texts,
                                                 const char *name_or_null);

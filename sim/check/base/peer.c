@@ -3,6 +3,7 @@
 #include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/contracts/type.h"
 #include "sim/check/base/pilot.h"
+#include "sim/check/stages/schedule.h"
 #include "sim/check/subject.h"
 #include "sim/check/trial_run/trial_run.h"
 #include "sim/check/upgrades.h"
@@ -11,6 +12,7 @@
 #include "sim/os/interrupt.h"
 #include "sim/os/temporary_folder.h"
 #include "sim/os/words.h"
+#include "sim/sweep/line_coverage.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -79,29 +81,63 @@ static json_t *answer_failure(struct session *session, json_t *question)
     return json_pack("{s:o,s:b}", "trace", trace, "has", has);
 }
 
+static json_t *methods_of(const struct code code)
+{
+    return code.json_or_null == NULL ? NULL : json_loads(code.json_or_null, 0, NULL);
+}
+
+/* Only the lines that run matter, so no finding of the base ends the search. */
+static json_t *answer_search(struct check_subject *subject)
+{
+    struct session *session = &subject->session;
+    struct options *options = &subject->options;
+    if (stages_include_all(options)) {
+        options->seeds = (struct seed_range){1, pilot_plain_seeds(&subject->generator)};
+        options->given[OPTION_SEEDS] = options->given[OPTION_CHECKLIST] = true;
+    }
+    options->stop_at = NULL;
+    options->repeat = 0;
+    options->given[OPTION_REPEAT] = true;
+    struct check *check = text_memory(&session->texts, 1, sizeof *check);
+    check->generator = &subject->generator;
+    (void)!schedule_run(check, text_memory(&session->texts, 1, sizeof(struct check_evidence)));
+    hosted_ensure_started(session->hosted_or_null);
+    json_t *methods =
+        methods_of(line_coverage_of_sweep(session->hosted_or_null, &session->texts, NULL));
+    check_close_search(check);
+    return json_pack("{s:o*}", "methods", methods);
+}
+
 static json_t *answer(struct check_subject *subject, json_t *question)
 {
     if (json_object_get(question, "path") != NULL) {
         return answer_failure(&subject->session, question);
     }
+    if (json_object_get(question, "search") != NULL) {
+        return answer_search(subject);
+    }
     struct generator *generator = &subject->generator;
+    struct hosted *hosted = subject->session.hosted_or_null;
     const struct hosted_type *type = hosted_type_of(generator->settings.sink);
     const bool takes_rows = type != NULL && engine_descriptor_of(&type->sink)->has_contract &&
-                            trial_run_passes(subject->session.hosted_or_null, generator->simplest);
+                            trial_run_passes(hosted, generator->simplest);
     json_t *digests = json_array();
     if (json_is_true(json_object_get(question, "pilot"))) {
         pilot_continue(generator, pilot_size(generator), digests);
     }
-    return json_pack("{s:b,s:o,s:b,s:b}",
-                     "takes_rows",
-                     takes_rows,
-                     "digests",
-                     digests,
-                     "is_stateless",
-                     type != NULL && type->tasks.is_stateless,
-                     "guards_mode",
-                     type != NULL &&
-                         type->tasks.refusals_or_null[HOSTED_MODE_AT_LEAST_ONCE] != NULL);
+    return json_pack(
+        "{s:o*,s:b,s:o,s:b,s:b}",
+        "methods",
+        hosted == NULL ? NULL
+                       : methods_of(line_coverage_since_reset(hosted, &subject->session.texts)),
+        "takes_rows",
+        takes_rows,
+        "digests",
+        digests,
+        "is_stateless",
+        type != NULL && type->tasks.is_stateless,
+        "guards_mode",
+        type != NULL && type->tasks.refusals_or_null[HOSTED_MODE_AT_LEAST_ONCE] != NULL);
 }
 
 static bool open_base(struct text_pool *texts,
@@ -189,6 +225,13 @@ void peer_ask_build(struct base_peer *peer, bool runs_pilot)
 {
     if (!peer->is_gone) {
         send_line(peer->socket, json_pack("{s:b}", "pilot", runs_pilot));
+    }
+}
+
+void peer_ask_search(struct base_peer *peer)
+{
+    if (!peer->is_gone) {
+        send_line(peer->socket, json_pack("{s:b}", "search", true));
     }
 }
 

@@ -24,6 +24,10 @@ void peer_stop(struct base_peer *peer);
  * `guards_mode`: it refuses checkpoints in AT_LEAST_ONCE mode. */
 void peer_ask_build(struct base_peer *peer, bool runs_pilot);
 
+/* Have the base run the checklist and its first seeds. Like that of peer_ask_build, the reply has the `methods` of
+ * code_read. */
+void peer_ask_search(struct base_peer *peer);
+
 /* The reply has the `trace` of a saved failure on the base, and whether that `has` the finding too. */
 void peer_ask_failure(struct base_peer *peer, const char *path, const char *id_or_null);
 

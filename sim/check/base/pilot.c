@@ -12,6 +12,7 @@
 
 #define SEEDS_HOSTED 32u
 #define SEEDS_IN_C   256u
+#define SEEDS_PLAIN  100u
 #define SEEDS_SHARE  4u /* of the default budget, at most */
 
 uint32_t pilot_size(const struct generator *generator)
@@ -20,6 +21,12 @@ uint32_t pilot_size(const struct generator *generator)
     const uint32_t share = engine->has_virtual_time ? engine->seeds_default / SEEDS_SHARE : 0;
     const uint32_t most = generator->session->hosted_or_null != NULL ? SEEDS_HOSTED : SEEDS_IN_C;
     return share < most ? share : most;
+}
+
+uint32_t pilot_plain_seeds(const struct generator *generator)
+{
+    const uint32_t budget = engine_descriptor_of(generator->settings.sink)->seeds_default;
+    return budget < SEEDS_PLAIN ? budget : SEEDS_PLAIN;
 }
 
 void pilot_continue(struct generator *generator, uint32_t last, json_t *digests)

@@ -10,6 +10,9 @@
 /* It is 0 for a program in real time, whose runs never repeat. */
 uint32_t pilot_size(const struct generator *generator);
 
+/* The first seeds, which have each kind of large run. */
+uint32_t pilot_plain_seeds(const struct generator *generator);
+
 /* Run the seeds after those that the array has, up to `last`, and append the digest of each as a text. That of a
  * run which does not pass begins with PILOT_FAILED. */
 #define PILOT_FAILED '!'
