@@ -2,6 +2,7 @@
 #include "reports/story/cause/inquiry.h"
 #include "reports/story/facts/key_history.h"
 #include "sim/core/outputs.h"
+#include "sim/os/words.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -144,7 +145,21 @@ static bool are_rows_of_one_table(const struct traced_run *run, uint32_t a, uint
     return size <= second.size && memcmp(first.data, second.data, size) == 0;
 }
 
-/* False unless a delete left its key's row, and its writer removed another row while it held no delete of another key. */
+/* Whether a row is not that of a key, and yet is named by the same parts. */
+static bool
+has_parts_swapped(const struct traced_run *run, struct bytes key, uint32_t row, uint32_t other)
+{
+    const struct bytes name = world_resource_name(run->world, other);
+    bool has = other != row && name.size == world_resource_name(run->world, row).size &&
+               memchr(key.data, ',', key.size) != NULL;
+    while (has && key.size > 0) {
+        has = words_find(name, words_split(&key, ','), 0) < name.size;
+    }
+    return has;
+}
+
+/* False unless a delete left its key's row, and another row was removed: one with the parts of that key, or by its
+ * writer while that held no delete of another key. */
 static bool diagnose_misdirected_delete(struct inquiry *inquiry, const struct key_history *history)
 {
     const struct traced_run *run = inquiry->run;
@@ -156,6 +171,7 @@ static bool diagnose_misdirected_delete(struct inquiry *inquiry, const struct ke
     }
     const uint32_t row = trace_entry(run, history->effects[history->count - 1].position)->resource;
     bool holds_other = false;
+    bool is_unclear = false;
     for (uint32_t at = 0; at < inquiry->end; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
         if (entry->kind == HOST_RECORD) {
@@ -169,11 +185,14 @@ static bool diagnose_misdirected_delete(struct inquiry *inquiry, const struct ke
         }
         if (issued < diagnosis->handed) {
             holds_other = false;
-        } else if (holds_other || entry->resource == row ||
-                   !trace_is_same_operator(trace_entry(run, issued),
-                                           trace_entry(run, diagnosis->handed))) {
+            continue;
+        }
+        if (entry->resource == row) {
             return false;
-        } else {
+        }
+        is_unclear |= holds_other || !trace_is_same_operator(trace_entry(run, issued),
+                                                             trace_entry(run, diagnosis->handed));
+        if (!is_unclear || has_parts_swapped(run, own->key, row, entry->resource)) {
             inquiry_settle(inquiry, STEP_MISPLACED, at);
             diagnosis->why_or_null =
                 text_format(run->texts,
