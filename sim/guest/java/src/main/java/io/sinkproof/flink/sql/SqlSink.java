@@ -32,6 +32,7 @@ import org.apache.flink.table.catalog.ResolvedCatalogTable;
 import org.apache.flink.table.catalog.exceptions.TableNotExistException;
 import org.apache.flink.table.connector.ChangelogMode;
 import org.apache.flink.table.connector.sink.DynamicTableSink;
+import org.apache.flink.table.connector.sink.abilities.SupportsWritingMetadata;
 import org.apache.flink.table.data.GenericRowData;
 import org.apache.flink.table.data.RowData;
 import org.apache.flink.table.factories.DynamicTableSinkFactory;
@@ -236,10 +237,21 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
   private boolean canRun(Map<String, String> options) {
     try {
       DynamicTableSink other = sinkWith(options);
-      return builds(other) || !builds(sink.copy());
+      return takesMetadata(other) && (builds(other) || !builds(sink.copy()));
     } catch (Refusal e) {
       return false;
     }
+  }
+
+  /** An option may choose which metadata a connector writes. */
+  private boolean takesMetadata(DynamicTableSink any) {
+    Map<String, ?> writable =
+        any instanceof SupportsWritingMetadata it ? it.listWritableMetadata() : Map.of();
+    return table.getResolvedSchema().getColumns().stream()
+        .allMatch(
+            column ->
+                !(column instanceof Column.MetadataColumn it && it.isPersisted())
+                    || writable.containsKey(it.getMetadataKey().orElse(it.getName())));
   }
 
   private boolean builds(DynamicTableSink any) {
