@@ -12,6 +12,8 @@ import io.sinkproof.Guarantee;
 import io.sinkproof.Row;
 import io.sinkproof.Service;
 import io.sinkproof.Setup;
+import java.util.HashSet;
+import java.util.Set;
 import org.apache.flink.api.connector.sink2.Sink;
 
 /** Rows to two tables, by the two mutations that a replay cannot harm. */
@@ -53,17 +55,16 @@ public class GcpSpanner extends Parcels {
     return write.build();
   }
 
-  private static Contract dropping() {
+  private static Contract parcels() {
     return new Contract(Service.SPANNER, Guarantee.EFFECTIVELY_ONCE, TABLES + "parcels", "id")
-        .rows("{\"id\": \"a\", \"town\": \"Leeds\"}", "{\"id\": \"b\", \"town\": \"York\"}")
-        .onFailure(FailurePolicy.DROP);
+        .rows("{\"id\": \"a\", \"town\": \"Leeds\"}", "{\"id\": \"b\", \"town\": \"York\"}");
   }
 
   /** A replayed insert gets ALREADY_EXISTS, which goes to the failure handler. */
   public static class Inserts extends Parcels {
     @Override
     public Contract contract() {
-      return dropping().count("batch_rows", 500, 1, 500);
+      return parcels().onFailure(FailurePolicy.DROP).count("batch_rows", 500, 1, 500);
     }
 
     @Override
@@ -75,11 +76,11 @@ public class GcpSpanner extends Parcels {
     }
   }
 
-  /** A changelog whose updates need their row. A replay finds none after a later delete. */
+  /** An update of a missing row fails the job, so only a row of the same attempt is updated. */
   public static class Updates extends Parcels {
     @Override
     public Contract contract() {
-      return dropping().changelog(Changelog.UPSERTS);
+      return parcels().changelog(Changelog.UPSERTS);
     }
 
     @Override
@@ -89,16 +90,18 @@ public class GcpSpanner extends Parcels {
 
     @Override
     public Sink<String> sink(Setup setup) {
-      return builder(setup, 1)
-          .serializer((change, context) -> mutationOf(change.substring(0, 2), change.substring(2)))
-          .failedMutationHandler(FailureHandler.logAndDrop())
-          .build();
+      Set<String> written = new HashSet<>();
+      return builder(setup, 1).serializer((change, context) -> mutationOf(change, written)).build();
     }
 
-    private static Mutation mutationOf(String kind, String json) {
-      return kind.equals("-D")
-          ? Mutation.delete("parcels", Key.of(new Row(json).text("id")))
-          : write(kind.equals("+U") ? "update" : "replace", "parcels", json);
+    private static Mutation mutationOf(String change, Set<String> written) {
+      String json = change.substring(2);
+      String id = new Row(json).text("id");
+      if (change.startsWith("-D")) {
+        written.remove(id);
+        return Mutation.delete("parcels", Key.of(id));
+      }
+      return write(written.add(id) ? "replace" : "update", "parcels", json);
     }
   }
 }

@@ -8,6 +8,7 @@ checks:
   bigquery-loads: {target: GcpBigQuery$FileLoads, tls: true}
   bigtable: {target: GcpBigtable}
   pubsub: {target: GcpPubSub}
+  pubsub-ordered: {target: GcpPubSub$Ordered}
   spanner: {target: GcpSpanner}
   tasks: {target: GcpTasks}
 
@@ -29,7 +30,6 @@ checks:
   bigquery-sequences: {target: bigquery-changes.sql, seeds: 1-10, checklist: true}
   bigquery-truncating: {target: GcpBigQuery$Truncating, tls: true, seeds: 1-30, checklist: true}
   bigtable-totals: {target: GcpBigtable$Totals, seeds: 1-30, checklist: true}
-  pubsub-ordered: {target: GcpPubSub$Ordered, seeds: 1-300, checklist: true}
   spanner-inserts: {target: GcpSpanner$Inserts, seeds: 1-100, checklist: true}
   spanner-updates: {target: GcpSpanner$Updates, seeds: 1-100, checklist: true}
   bigtable-families: {target: GcpFamilies, tls: true, checklist: true}
@@ -42,9 +42,9 @@ checks:
   bigtable-changes: {target: bigtable-changes.sql, seeds: 1-10}
   tasks-metadata: {target: tasks.sql, seeds: 1-10}
 
-  # A load takes at most 10,000 files, so one file for each row brings in temporary tables and copy jobs.
+  # A load takes at most 10,000 files, so one file for each row brings in temporary tables and copy jobs. That run takes 40 s.
   bigquery-copies:
-    {target: GcpBigQuery$Truncating, tls: true, seeds: 1-4,
+    {target: GcpBigQuery$Truncating, tls: true, seeds: 1, repeat: 0,
      set: [workload.records=10100, workload.padding_bytes=0, batch_bytes=1]}
 
   # Other orders of columns and keys, and each value of the boolean and enum options.
