@@ -185,10 +185,10 @@ static void compare(struct comparison *comparison, struct generator *generator, 
     if (steers(session->options)) {
         pilot_continue(generator, pilot_size(generator), digests);
     }
-    if (session->hosted_or_null != NULL && json_array_size(digests) > 0) {
-        const struct code code =
+    if (session->hosted_or_null != NULL) {
+        comparison->first_code =
             line_coverage_since_reset(session->hosted_or_null, &session->texts);
-        change_ledger_add_code(comparison->ledger, &code);
+        change_ledger_add_code(comparison->ledger, &comparison->first_code);
     }
     json_t *base = peer_reply(&comparison->peer);
     if (base == NULL) {

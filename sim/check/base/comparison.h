@@ -27,6 +27,7 @@ struct comparison {
     bool is_base_stateless;
     uint32_t compared; /* seeds */
     uint32_t differing;
+    struct code first_code;                /* what had run before the search */
     struct seed_list chosen;               /* in place of the default budget, unless it is empty */
     const char *problem_or_null;           /* why the base cannot be run */
     struct check_subject *upgrade_or_null; /* its texts are in the result */

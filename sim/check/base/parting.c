@@ -94,6 +94,17 @@ static size_t ran_until(const struct comparison *comparison,
     return change_ran(&session->texts, &comparison->ledger->change, &code, places);
 }
 
+/* A constructor runs early, and mostly changes only because a field has. */
+static const struct report_source *most_telling(const struct report_source *places, size_t count)
+{
+    for (size_t i = 0; i < count; i++) {
+        if (strstr(places[i].words, "init>)") == NULL) {
+            return &places[i];
+        }
+    }
+    return places;
+}
+
 static const char *
 words_of(struct text_pool *texts, const struct report_source *places, size_t count)
 {
@@ -159,10 +170,15 @@ void parting_add(const struct comparison *comparison_or_null,
     if (ours != NULL && session->hosted_or_null != NULL) {
         const uint64_t events = has_both ? events_up_to(session->hosted_or_null, position) : 0;
         const struct report_source *places = NULL;
-        const size_t count = ran_until(comparison, session, reproducer, events, &places);
+        size_t count = ran_until(comparison, session, reproducer, events, &places);
+        /* Some lines run once for all runs, as when a table is planned. */
+        if (count == 0 && change->before != NULL) {
+            count =
+                change_ran(texts, &comparison->ledger->change, &comparison->first_code, &places);
+        }
         if (count > 0) {
             change->lines = words_of(texts, places, count);
-            put_first(texts, places, violation);
+            put_first(texts, most_telling(places, count), violation);
         }
     }
     json_decref(ours);
