@@ -160,11 +160,17 @@ final class References {
     return new ArrayList<>(words);
   }
 
-  /** Returns the source files of a class and of those that use it directly. */
+  /**
+   * Returns the source files of a class and of those that use it directly. A table's factory does
+   * not count, because Flink asks each one for its identifier.
+   */
   List<String> filesAround(ClassNode type) {
     Set<String> files = new TreeSet<>(Set.of(fileOf(type)));
     for (String user : users.getOrDefault(type.name, Set.of())) {
-      files.add(fileOf(classes.get(user.split(" ")[0])));
+      String name = user.split(" ")[0];
+      if (wordOfProvider.getOrDefault(name, ANY).equals(ANY)) {
+        files.add(fileOf(classes.get(name)));
+      }
     }
     return new ArrayList<>(files);
   }
