@@ -5,6 +5,7 @@
 #include "reports/text.h"
 #include "sim/check/base/listing.h"
 #include "sim/check/findings/last_findings.h"
+#include "sim/check/stages/stage.h"
 #include "sim/os/out_folder.h"
 #include "sim/sweep/command.h"
 #include "sim/sweep/output.h"
@@ -15,7 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void print_idle(const struct report_run *run)
+static void print_idle(const struct report_run *run, bool has_effect)
 {
     const struct report_scope *scope = run->scope_or_null;
     if (run->questions != NULL) {
@@ -23,7 +24,10 @@ static void print_idle(const struct report_run *run)
             stdout, run, (struct report_view){output_style(), REPORT_DETAIL_BRIEF, NULL});
         return;
     }
-    (void)printf("%s: no finding: the change has no effect on this check\n", report_title(run));
+    (void)printf("%s: no finding: %s\n",
+                 report_title(run),
+                 has_effect ? "this check adds nothing to the search"
+                            : "the change has no effect on this check");
     report_pass_line(stdout, "change", "%s", scope->change_or_null);
     for (size_t i = 0; i < scope->limit_count; i++) {
         report_pass_line(stdout, "not tested", "%s", scope->limits[i]);
@@ -75,7 +79,7 @@ enum status choice_report_idle(const struct options *options, const char *name, 
     }
     question_withhold_verdict(&run);
     if (status == STATUS_OK) {
-        print_idle(&run);
+        print_idle(&run, ledger->has_searched);
         last_findings_keep(&session, &run);
         status = status_worse(summary_status(&run), result_page_write(&session, &run));
         status = status_worse(status, run_reports_write(&session, &run, 1, NULL));
@@ -120,7 +124,31 @@ static enum status run_chosen(struct text_pool *texts, struct options *options)
         complain("check: %s", problem);
         return STATUS_USAGE;
     }
-    return command_check(options);
+    /* A few seeds do not spare a later check its search. */
+    struct change_ledger *ledger = options->ledger_or_null;
+    json_t *searched = ledger->searched;
+    const bool is_search = stages_include_all(options) || options->given[OPTION_CHECKLIST];
+    ledger->searched = is_search ? json_incref(searched) : json_deep_copy(searched);
+    const enum status status = command_check(options);
+    json_decref(ledger->searched);
+    ledger->searched = searched;
+    return status;
+}
+
+static const char *compare(struct text_pool *texts, const struct options *options)
+{
+    struct change_ledger *ledger = options->ledger_or_null;
+    const char *problem =
+        listing_compare(texts, options, &ledger->build, ledger->answers, &ledger->change);
+    if (problem == NULL && json_array_size(ledger->change.methods) > 0 &&
+        ledger->build.kind != BASE_JOB) {
+        struct change *removals = &ledger->removals_or_null->change;
+        struct base_build back = ledger->build;
+        back.code = (struct base_pair){ledger->build.code.new, ledger->build.code.old};
+        problem = listing_compare(texts, options, &back, ledger->answers, removals);
+        change_keep_removals(removals, &ledger->change);
+    }
+    return problem;
 }
 
 enum status choice_run(struct options *options, options_adjuster *adjust)
@@ -136,20 +164,19 @@ enum status choice_run(struct options *options, options_adjuster *adjust)
     ledger->has_more_tables = false;
     const char *problem = misuse(&texts, options);
     problem = problem != NULL ? problem : base_build_find(&texts, options, &ledger->build);
-    if (problem == NULL) {
-        problem =
-            listing_compare(&texts, options, &ledger->build, ledger->answers, &ledger->change);
-    }
+    problem = problem != NULL ? problem : compare(&texts, options);
     enum status status = problem == NULL ? STATUS_OK : STATUS_USAGE;
     if (problem != NULL) {
         complain("check: --base \"%s\": %s", options->base, problem);
     } else if (is_alone || ledger->is_planning) {
         change_ledger_plan(ledger, options->check_name_or_null);
+        change_ledger_plan(ledger->removals_or_null, options->check_name_or_null);
     }
     if (status == STATUS_OK && !ledger->is_planning) {
         status = run_chosen(&texts, options);
     }
     change_fini(&ledger->change);
+    change_fini(&ledger->removals_or_null->change);
     if (is_alone) {
         change_ledger_fini(ledger);
     }

@@ -7,20 +7,20 @@
 #include "sim/check/subject.h"
 #include "sim/sweep/line_coverage.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #define SEEDS_TO_SEE_CODE 4u
-/* The first hundred seeds of a hosted sink have each kind of large run. */
-#define SEEDS_PLAIN     100u
-#define NEIGHBOURS      200u
-#define NEIGHBOUR_SHARE 2u /* of the default budget, at most */
+#define NEIGHBOURS        200u
+#define NEIGHBOUR_SHARE   2u /* of the default budget, at most */
 
 /* Another check may be the one that the change is for. */
 static bool may_be_elsewhere(const struct change_ledger *ledger)
 {
-    return ledger->reaching_count > 1 && ledger->build.kind == BASE_FLINK &&
-           json_array_size(ledger->change.others) == 0;
+    const enum base_kind kind = ledger->build.kind;
+    return ledger->reaching_count > 1 && json_array_size(ledger->change.others) == 0 &&
+           (kind == BASE_FLINK || kind == BASE_CONNECT || kind == BASE_JOB);
 }
 
 /* A seed after those of the pilot of steering.h is a neighbour, whoever asks for it. */
@@ -32,7 +32,7 @@ static bool steers(const struct options *options)
 
 void comparison_open(struct comparison *comparison, const struct options *options)
 {
-    *comparison = (struct comparison){.ledger = options->ledger_or_null, .is_near = true};
+    *comparison = (struct comparison){.ledger = options->ledger_or_null};
     comparison->peer_or_null = &comparison->peer;
     peer_start(&comparison->peer, options);
     if (!may_be_elsewhere(comparison->ledger)) {
@@ -49,13 +49,6 @@ void comparison_close(struct comparison *comparison)
     }
 }
 
-static struct code add_code(struct comparison *comparison, struct session *session)
-{
-    const struct code code = line_coverage_since_reset(session->hosted_or_null, &session->texts);
-    change_ledger_add_code(comparison->ledger, &code);
-    return code;
-}
-
 static uint32_t at_most(uint32_t value, uint32_t limit)
 {
     return value < limit ? value : limit;
@@ -70,7 +63,7 @@ static void choose_seeds(struct comparison *comparison,
 {
     const uint32_t budget = engine_descriptor_of(generator->settings.sink)->seeds_default;
     const bool has_neighbours = comparison->differing > 0;
-    const uint32_t plain = at_most(has_neighbours ? SEEDS_PLAIN : 2 * SEEDS_PLAIN, budget);
+    const uint32_t plain = at_most((has_neighbours ? 1 : 2) * pilot_plain_seeds(generator), budget);
     const uint32_t neighbours = has_neighbours ? at_most(NEIGHBOURS, budget / NEIGHBOUR_SHARE) : 0;
     uint64_t *seeds = text_memory(&generator->session->texts, plain + neighbours, sizeof *seeds);
     uint32_t count = open_count;
@@ -126,15 +119,64 @@ static void follow_guard(struct generator *generator, json_t *base)
     }
 }
 
-static bool is_near(struct comparison *comparison, struct generator *generator, json_t *digests)
+/* A run that does not pass needs the whole check, which explains it. */
+static enum change_part part_after(struct comparison *comparison,
+                                   struct generator *generator,
+                                   uint32_t seeds,
+                                   json_t *digests)
 {
-    pilot_continue(generator, SEEDS_TO_SEE_CODE, digests);
-    const struct code code = add_code(comparison, generator->session);
-    bool is = change_is_near(&comparison->ledger->change, &code);
+    struct session *session = generator->session;
+    pilot_continue(generator, seeds, digests);
+    const struct code code = line_coverage_since_reset(session->hosted_or_null, &session->texts);
+    const enum change_part part = change_ledger_take_part(comparison->ledger, &code);
+    bool passes = seeds > 0 && json_array_size(digests) >= seeds;
     for (size_t i = 0; i < json_array_size(digests); i++) {
-        is |= json_string_value(json_array_get(digests, i))[0] == PILOT_FAILED;
+        passes &= json_string_value(json_array_get(digests, i))[0] != PILOT_FAILED;
     }
-    return is;
+    return passes ? part : CHANGE_PART_NEW;
+}
+
+/* Checks of one connector share most of their code, and one search of it suffices. */
+static const char *
+why_ends(struct comparison *comparison, struct generator *generator, json_t *digests)
+{
+    const struct options *options = generator->session->options;
+    const uint32_t most = pilot_plain_seeds(generator);
+    const uint32_t own = options->seeds.last < most ? (uint32_t)options->seeds.last : most;
+    const uint32_t seeds =
+        options->given[OPTION_SEEDS] && pilot_size(generator) > 0 ? own : pilot_size(generator);
+    enum change_part part =
+        part_after(comparison, generator, at_most(seeds, SEEDS_TO_SEE_CODE), digests);
+    if (part == CHANGE_PART_NONE) {
+        return "only in code that this check does not use";
+    }
+    comparison->ledger->has_searched = true;
+    if (part == CHANGE_PART_KNOWN) {
+        part = part_after(comparison, generator, seeds, digests);
+    }
+    return part == CHANGE_PART_NEW
+               ? NULL
+               : text_format(&generator->session->texts,
+                             "its first %" PRIu32 " seeds run no line of the changed files that "
+                             "earlier checks have not searched",
+                             seeds);
+}
+
+static void
+add_code_of_base(struct comparison *comparison, struct text_pool *texts, json_t *reply_or_null)
+{
+    const struct code code = code_read(texts, reply_or_null);
+    change_ledger_add_code(comparison->ledger->removals_or_null, &code);
+}
+
+void comparison_seek_removals(struct comparison *comparison, struct text_pool *texts)
+{
+    if (change_ledger_lacks_line(comparison->ledger->removals_or_null)) {
+        peer_ask_search(&comparison->peer);
+        json_t *reply = peer_reply(&comparison->peer);
+        add_code_of_base(comparison, texts, reply);
+        json_decref(reply);
+    }
 }
 
 static void compare(struct comparison *comparison, struct generator *generator, json_t *digests)
@@ -143,8 +185,10 @@ static void compare(struct comparison *comparison, struct generator *generator, 
     if (steers(session->options)) {
         pilot_continue(generator, pilot_size(generator), digests);
     }
-    if (session->hosted_or_null != NULL && json_array_size(digests) > 0) {
-        (void)add_code(comparison, session);
+    if (session->hosted_or_null != NULL) {
+        comparison->first_code =
+            line_coverage_since_reset(session->hosted_or_null, &session->texts);
+        change_ledger_add_code(comparison->ledger, &comparison->first_code);
     }
     json_t *base = peer_reply(&comparison->peer);
     if (base == NULL) {
@@ -155,6 +199,7 @@ static void compare(struct comparison *comparison, struct generator *generator, 
     comparison->is_base_stateless = json_is_true(json_object_get(base, "is_stateless"));
     generator->are_rows_valid = json_is_true(json_object_get(base, "takes_rows"));
     follow_guard(generator, base);
+    add_code_of_base(comparison, &session->texts, base);
     json_decref(base);
 }
 
@@ -162,12 +207,12 @@ void comparison_run(struct comparison *comparison, struct generator *generator)
 {
     json_t *digests = json_array();
     if (may_be_elsewhere(comparison->ledger)) {
-        comparison->is_near = is_near(comparison, generator, digests);
-        if (comparison->is_near) {
+        comparison->why_ends_or_null = why_ends(comparison, generator, digests);
+        if (comparison->why_ends_or_null == NULL) {
             peer_ask_build(&comparison->peer, steers(generator->session->options));
         }
     }
-    if (comparison->is_near) {
+    if (comparison->why_ends_or_null == NULL) {
         comparison->ledger->has_searched = true;
         compare(comparison, generator, digests);
     }

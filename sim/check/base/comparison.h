@@ -23,10 +23,11 @@ struct comparison {
     struct change_ledger *ledger;
     struct base_peer
         *peer_or_null; /* NULL in the check of the upgrade, which has the base as its old side */
-    bool is_near;      /* the check runs code around the change */
+    const char *why_ends_or_null; /* the check needs no search of its own */
     bool is_base_stateless;
     uint32_t compared; /* seeds */
     uint32_t differing;
+    struct code first_code;                /* what had run before the search */
     struct seed_list chosen;               /* in place of the default budget, unless it is empty */
     const char *problem_or_null;           /* why the base cannot be run */
     struct check_subject *upgrade_or_null; /* its texts are in the result */
@@ -40,5 +41,8 @@ void comparison_close(struct comparison *comparison);
 
 /* Before the stages: run the pilot, and steer the generator. */
 void comparison_run(struct comparison *comparison, struct generator *generator);
+
+/* After a search without a finding. It says nothing of removed lines that the same search does not reach in the base. */
+void comparison_seek_removals(struct comparison *comparison, struct text_pool *texts);
 
 #endif

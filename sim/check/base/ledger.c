@@ -8,19 +8,35 @@
 
 #define PLACES_SHOWN 4u
 
-void change_ledger_init(struct change_ledger *ledger)
+static void open_books(struct change_ledger *ledger)
 {
     memset(ledger, 0, sizeof *ledger);
     ledger->answers = json_object();
     ledger->askers = json_object();
     ledger->lines = json_object();
+    ledger->searched = json_object();
 }
 
-void change_ledger_fini(struct change_ledger *ledger)
+static void close_books(struct change_ledger *ledger)
 {
     json_decref(ledger->answers);
     json_decref(ledger->askers);
     json_decref(ledger->lines);
+    json_decref(ledger->searched);
+}
+
+void change_ledger_init(struct change_ledger *ledger)
+{
+    open_books(ledger);
+    ledger->removals_or_null = memory_take(sizeof *ledger->removals_or_null);
+    open_books(ledger->removals_or_null);
+}
+
+void change_ledger_fini(struct change_ledger *ledger)
+{
+    close_books(ledger->removals_or_null);
+    free(ledger->removals_or_null);
+    close_books(ledger);
 }
 
 static size_t method_count(const struct change_ledger *ledger)
@@ -75,11 +91,71 @@ static void add_line(struct change_ledger *ledger, const char *key, bool has_run
     }
 }
 
+/* Returns whether the key is new. */
+static bool add_searched(struct change_ledger *ledger, json_t *method, const char *key)
+{
+    const char *file = change_text(method, "file");
+    if (json_object_get(ledger->searched, file) == NULL) {
+        (void)json_object_set_new(ledger->searched, file, json_object());
+    }
+    json_t *keys = json_object_get(ledger->searched, file);
+    return json_object_get(keys, key) == NULL && json_object_set_new(keys, key, json_true()) == 0;
+}
+
+/* Returns whether a line of the method's file has run for the first time. */
+static bool add_file(struct change_ledger *ledger, const struct code *code, json_t *method)
+{
+    struct text_pool texts = {0};
+    const char *file = change_find_file(code, method);
+    bool has_new = false;
+    for (size_t i = 0; file != NULL && i < code->count; i++) {
+        const struct code_method *at = &code->methods[i];
+        for (size_t k = strcmp(at->file, file) == 0 ? at->line_count : 0; k > 0; k--) {
+            const struct code_line *line = &at->lines[k - 1];
+            has_new |=
+                line->has_run && add_searched(ledger, method, key_of(&texts, method, line->number));
+        }
+    }
+    text_pool_fini(&texts);
+    return has_new;
+}
+
+/* No host lists the lines of a connector in a whole job, but the checks of its sinks may have searched them. */
+static bool is_new_to(struct change_ledger *ledger, const struct code *code, json_t *method)
+{
+    if (add_file(ledger, code, method)) {
+        return true;
+    }
+    const bool is_measured =
+        code->count > 0 && json_is_true(json_object_get(method, "is_measured"));
+    if (!is_measured && ledger->build.kind != BASE_JOB) {
+        return true;
+    }
+    return (!is_measured || line_count(method) == 0) &&
+           json_object_get(ledger->searched, change_text(method, "file")) == NULL &&
+           add_searched(ledger, method, "");
+}
+
+enum change_part change_ledger_take_part(struct change_ledger *ledger, const struct code *code)
+{
+    bool is_near = false;
+    bool is_new = false;
+    for (size_t i = 0; i < method_count(ledger); i++) {
+        if (change_is_near(method_at(ledger, i), code)) {
+            is_near = true;
+            is_new |= is_new_to(ledger, code, method_at(ledger, i));
+        }
+    }
+    change_ledger_add_code(ledger, code);
+    return is_new ? CHANGE_PART_NEW : is_near ? CHANGE_PART_KNOWN : CHANGE_PART_NONE;
+}
+
 void change_ledger_add_code(struct change_ledger *ledger, const struct code *code)
 {
     struct text_pool texts = {0};
     for (size_t i = 0; i < method_count(ledger) && code->count > 0; i++) {
         json_t *method = method_at(ledger, i);
+        (void)add_file(ledger, code, method);
         const bool is_listed = change_find_file(code, method) != NULL;
         if (is_listed || json_is_true(json_object_get(method, "is_measured"))) {
             add_line(ledger, key_of(&texts, method, 0), is_listed);
@@ -137,41 +213,65 @@ static void add_unrun(const struct change_ledger *ledger,
     }
 }
 
-static struct report_question
-question_of(struct text_pool *texts, const char *file, const struct unrun *unrun)
+bool change_ledger_lacks_line(const struct change_ledger *ledger)
 {
+    struct text_pool texts = {0};
+    struct unrun unrun = {.places = ""};
+    bool is_unknown = false;
+    for (size_t i = 0; i < method_count(ledger); i++) {
+        json_t *method = method_at(ledger, i);
+        add_unrun(ledger, &texts, method, &unrun);
+        is_unknown |= json_is_true(json_object_get(method, "is_measured")) &&
+                      json_object_get(ledger->lines, key_of(&texts, method, 0)) == NULL;
+    }
+    text_pool_fini(&texts);
+    return is_unknown || unrun.count > 0;
+}
+
+static struct report_question
+question_of(struct text_pool *texts, const char *file, const struct unrun *unrun, bool is_removal)
+{
+    const char *places =
+        text_format(texts,
+                    "%s%s",
+                    unrun->places + strlen(", "),
+                    unrun->count > PLACES_SHOWN
+                        ? text_format(texts, " and %" PRIu32 " more", unrun->count - PLACES_SHOWN)
+                        : "");
     return (struct report_question){
         .id = change_question_id(
             texts,
             text_format(texts,
-                        "change-never-ran/%s",
+                        "%s-never-ran/%s",
+                        is_removal ? "removal" : "change",
                         strrchr(file, '/') == NULL ? file : strrchr(file, '/') + 1),
             unrun->digest),
-        .text = text_format(
-            texts,
-            "No run reached these changed lines or branches: %s%s. Is it safe to "
-            "leave them untested?",
-            unrun->places + strlen(", "),
-            unrun->count > PLACES_SHOWN
-                ? text_format(texts, " and %" PRIu32 " more", unrun->count - PLACES_SHOWN)
-                : ""),
+        .text =
+            is_removal
+                ? text_format(texts,
+                              "No run of the base reached these lines, which the change removes: "
+                              "%s. Is it safe to do without them?",
+                              places)
+                : text_format(texts,
+                              "No run reached these changed lines or branches: %s. Is it safe "
+                              "to leave them untested?",
+                              places),
         .remedy = "give a check the option or the records that lead there; --seeds 1-1000 "
                   "--checklist searches longer",
     };
 }
 
-struct report_question *change_ledger_questions(const struct change_ledger *ledger,
-                                                struct text_pool *texts,
-                                                const char *name_or_null)
+static void add_questions(const struct change_ledger *ledger,
+                          struct text_pool *texts,
+                          const char *name,
+                          struct report_question **questions)
 {
-    struct report_question *questions = NULL;
-    for (void *at = json_object_iter(ledger->askers);
-         at != NULL && !ledger->has_failed && !ledger->has_more_tables;
+    for (void *at = json_object_iter(ledger->askers); at != NULL;
          at = json_object_iter_next(ledger->askers, at)) {
         json_t *asker = json_object_iter_value(at);
         json_t *methods = json_object_get(asker, "methods");
         struct unrun unrun = {.places = ""};
-        if (strcmp(change_text(asker, "check"), name_or_null == NULL ? "" : name_or_null) != 0) {
+        if (strcmp(change_text(asker, "check"), name) != 0) {
             continue;
         }
         for (void *method = json_object_iter(methods); method != NULL;
@@ -179,8 +279,24 @@ struct report_question *change_ledger_questions(const struct change_ledger *ledg
             add_unrun(ledger, texts, json_object_iter_value(method), &unrun);
         }
         if (unrun.count > 0) {
-            questions_add(texts, &questions, question_of(texts, json_object_iter_key(at), &unrun));
+            questions_add(
+                texts,
+                questions,
+                question_of(
+                    texts, json_object_iter_key(at), &unrun, ledger->removals_or_null == NULL));
         }
+    }
+}
+
+struct report_question *change_ledger_questions(const struct change_ledger *ledger,
+                                                struct text_pool *texts,
+                                                const char *name_or_null)
+{
+    struct report_question *questions = NULL;
+    const char *name = name_or_null == NULL ? "" : name_or_null;
+    if (!ledger->has_failed && !ledger->has_more_tables) {
+        add_questions(ledger, texts, name, &questions);
+        add_questions(ledger->removals_or_null, texts, name, &questions);
     }
     return questions;
 }

@@ -1,7 +1,9 @@
 /* What the checks of one command know about a change.
  *
  * A changed line needs to run in only one check. So all checks are first asked which changed files they can reach,
- * and the last of those for each file asks about the lines that have run in none. */
+ * and the last of those for each file asks about the lines that have run in none.
+ *
+ * Removed lines are the changed lines of the way back, so they have a second ledger, of the base's runs. */
 #ifndef SIM_CHECK_BASE_LEDGER_H
 #define SIM_CHECK_BASE_LEDGER_H
 
@@ -18,6 +20,9 @@ struct change_ledger {
     json_t *answers; /* see listing.h */
     json_t *askers; /* by file: the last `check` that reaches it, and the `methods` that any does */
     json_t *lines;  /* by "FILE:LINE", for those that a host has listed: whether it has run */
+    json_t *
+        searched; /* by file: the lines of it that have run, as keys, once a check has had its budget for it */
+    struct change_ledger *removals_or_null; /* NULL in that second ledger */
     /* of the check in progress */
     struct base_build build;
     struct change change;
@@ -33,7 +38,20 @@ void change_ledger_fini(struct change_ledger *ledger);
 void change_ledger_plan(struct change_ledger *ledger, const char *name_or_null);
 void change_ledger_add_code(struct change_ledger *ledger, const struct code *code);
 
-/* One for each file that it is the last to reach, if changed lines of that have never run. */
+/* What the first runs of a check show of its part in the change. */
+enum change_part {
+    CHANGE_PART_NONE = 0,
+    CHANGE_PART_KNOWN, /* it is near, but runs only lines of the changed files that earlier checks have run */
+    CHANGE_PART_NEW,
+};
+
+/* Adds the code too. A check whose part is new must then search with its whole budget. */
+enum change_part change_ledger_take_part(struct change_ledger *ledger, const struct code *code);
+
+/* Whether a changed line whose runs can be counted is not known to have run. */
+bool change_ledger_lacks_line(const struct change_ledger *ledger);
+
+/* For each file that it is the last to reach: one if changed lines have never run, and one if removed lines have not. */
 struct report_question *change_ledger_questions(const struct change_ledger *ledger,
                                                 struct text_pool *texts,
                                                 const char *name_or_null);
