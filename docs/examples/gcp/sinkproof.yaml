@@ -2,24 +2,26 @@
 defaults:
   classpath: classes:connector/*:lib/*
 checks:
+  # `survive` is the longest delay that must be safe. The names of tasks expire after an hour.
+
   # The DataStream API: two destinations, table creation, dead letters and small batches.
-  bigquery-buffered: {target: GcpBigQuery}
+  bigquery-buffered: {target: GcpBigQuery, survive: 30m}
   bigquery-default: {target: GcpBigQuery$DefaultStream}
-  bigquery-loads: {target: GcpBigQuery$FileLoads, tls: true}
+  bigquery-loads: {target: GcpBigQuery$FileLoads, tls: true, survive: 30m}
   bigtable: {target: GcpBigtable}
   pubsub: {target: GcpPubSub}
   pubsub-ordered: {target: GcpPubSub$Ordered}
   spanner: {target: GcpSpanner}
-  tasks: {target: GcpTasks}
+  tasks: {target: GcpTasks, survive: 30m}
 
   # SQL: column types, writable metadata, changelogs and ordering keys.
   bigquery-sql: {target: bigquery.sql, table: parcels}
-  bigquery-buffered-sql: {target: bigquery.sql, table: buffered}
-  bigquery-loads-sql: {target: bigquery.sql, table: loaded}
+  bigquery-buffered-sql: {target: bigquery.sql, table: buffered, survive: 30m}
+  bigquery-loads-sql: {target: bigquery.sql, table: loaded, survive: 30m}
   bigtable-sql: {target: bigtable.sql, changelog: none}
   pubsub-sql: {target: pubsub.sql}
   spanner-sql: {target: spanner.sql, table: in_order}
-  tasks-sql: {target: tasks.sql, table: named}
+  tasks-sql: {target: tasks.sql, table: named, survive: 30m}
 
   # Options that bring in further calls, whose failures the checklist tries.
   bigquery-cdc: {target: GcpChanges, checklist: true}

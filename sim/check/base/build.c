@@ -303,12 +303,13 @@ static enum base_kind kind_of(const struct options *given)
                                                 : BASE_PLUGIN;
 }
 
-/* They run beside the check, so they leave no reports. */
+/* They run beside the check, so they leave no reports, and need no windows. */
 static struct options quiet_copy(const struct options *given)
 {
     struct options copy = *given;
     copy.base = copy.json = copy.junit = copy.sarif = copy.summary = copy.coverage = NULL;
-    copy.given[OPTION_BASE] = false;
+    copy.given[OPTION_BASE] = copy.given[OPTION_SURVIVE] = false;
+    copy.survive = 0;
     copy.ledger_or_null = NULL;
     return copy;
 }
