@@ -176,14 +176,16 @@ static void choose_protocol(struct connection *connection, struct edge *edge, st
 {
     uint8_t start[POSTGRES_START_SIZE];
     const ssize_t size = recv(connection->socket, start, sizeof(start), MSG_PEEK);
-    if (size < (connection->awaits_start ? (ssize_t)sizeof(start) : START_SIZE)) {
+    if (size < START_SIZE || (size_t)size < connection->awaited_size) {
         connection_close(connection);
         return;
     }
-    const bool is_postgres = postgres_stream_starts_with((struct bytes){start, (size_t)size});
-    if (is_postgres && (size_t)size < sizeof(start)) {
-        connection->awaits_start = true;
-        set_option(connection->socket, SOL_SOCKET, SO_RCVLOWAT, (int)sizeof(start));
+    size_t needed = 0;
+    const bool is_postgres =
+        postgres_stream_starts_with((struct bytes){start, (size_t)size}, &needed);
+    if (is_postgres && (size_t)size < needed) {
+        connection->awaited_size = needed;
+        set_option(connection->socket, SOL_SOCKET, SO_RCVLOWAT, (int)needed);
         return;
     }
     set_option(connection->socket, SOL_SOCKET, SO_RCVLOWAT, 1);

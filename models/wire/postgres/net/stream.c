@@ -19,15 +19,22 @@ struct postgres_stream {
     bool is_over;
 };
 
-bool postgres_stream_starts_with(struct bytes start)
+bool postgres_stream_starts_with(struct bytes start, size_t *needed)
 {
+    const size_t header_size = 8;
     const uint32_t length = bytes_u32_be(start.data);
-    if (length < POSTGRES_START_SIZE || length > POSTGRES_STARTUP_MAX) {
+    if (length < header_size || length > POSTGRES_STARTUP_MAX) {
         return false;
     }
-    const uint32_t code =
-        start.size < POSTGRES_START_SIZE ? POSTGRES_VERSION_3 : bytes_u32_be(start.data + 4);
-    return code == POSTGRES_VERSION_3 ||
+    *needed = length == header_size ? header_size : POSTGRES_START_SIZE;
+    if (start.size < *needed) {
+        return true;
+    }
+    const uint32_t code = bytes_u32_be(start.data + 4);
+    /* Kafka's Metadata request of version 0 has the same header. It goes on with a small correlation
+     * id, where PostgreSQL has the name of a parameter or the end of the message. */
+    const bool is_metadata = length > POSTGRES_START_SIZE && start.data[header_size] == 0;
+    return (code == POSTGRES_VERSION_3 && !is_metadata) ||
            (code >= POSTGRES_CANCEL_CODE && code <= POSTGRES_GSS_CODE);
 }
 

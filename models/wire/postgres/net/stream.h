@@ -6,14 +6,13 @@
 
 #include "models/wire/net/edge.h"
 
-#define POSTGRES_START_SIZE 8u
+#define POSTGRES_START_SIZE 9u
 
 struct postgres_stream;
 
 /* Whether a connection that starts with these four or more bytes may be PostgreSQL's. That is certain
- * from POSTGRES_START_SIZE bytes on. Kafka's Metadata request of version 0 looks the same, but is not
- * served. */
-bool postgres_stream_starts_with(struct bytes start);
+ * from `*needed` bytes on, which are at most POSTGRES_START_SIZE. */
+bool postgres_stream_starts_with(struct bytes start, size_t *needed);
 
 struct postgres_stream *postgres_stream_create(struct edge *edge);
 void postgres_stream_destroy(struct postgres_stream *stream);
