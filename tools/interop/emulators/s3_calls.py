@@ -27,6 +27,7 @@ CALLS = 60
 # MinIO cannot list a key that is also the folder of another.
 KEYS = ["a", "b/1", "b/2", "b/c/3", "d e+f&<g>", "é/%2F", "z"]
 LARGE_PART = bytes(5 << 20)
+LARGE_ETAG = f'"{hashlib.md5(LARGE_PART).hexdigest()}"'
 UNKNOWN_ETAG = '"' + "1" * 32 + '"'
 FIELDS = "ETag ContentLength ContentRange ContentType ContentEncoding Metadata Deleted Errors".split()
 
@@ -121,7 +122,10 @@ class Sequence:
                 {"PartNumber": number, "ETag": etag if self.random.random() < 0.9 else UNKNOWN_ETAG}
                 for number, etag in sorted(parts.items(), reverse=self.random.random() < 0.1)
             ]
-            condition = self.some(IfNoneMatch="*") if is_open else {}
+            # S3 does not document which of two errors wins, so only a valid list gets a condition.
+            etags = [part["ETag"] for part in listed]
+            is_valid = UNKNOWN_ETAG not in etags and set(etags[:-1]) <= {LARGE_ETAG}
+            condition = self.some(IfNoneMatch="*") if is_open and is_valid else {}
             if "ETag" in self.call("complete_multipart_upload", **upload, MultipartUpload={"Parts": listed}, **condition):
                 self.ended.add(upload["UploadId"])
         elif is_open:
