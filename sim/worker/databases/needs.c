@@ -139,7 +139,7 @@ const char *database_needs_dialect(const char *problem)
 {
     return strstr(problem, "error 1064") != NULL && strstr(problem, "MariaDB") != NULL
                ? "\n  install: MariaDB stood in for MySQL; if that statement is valid in MySQL, "
-                 "put MySQL's mysqld on the PATH"
+                 "put MySQL's mysqld first on the PATH"
                : "";
 }
 
