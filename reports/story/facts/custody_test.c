@@ -582,6 +582,7 @@ static void every_kind_of_step_has_a_journal(void **state)
     bool has_journal[STEP_KIND_COUNT] = {
         [STEP_TAKEN_FOR_DONE] = true,
         [STEP_OWN_MARK] = true,
+        [STEP_STALE_SEARCH] = true,
         [STEP_RESENT_BATCH] = true,
         [STEP_EARLIER_ROW] = true,
         [STEP_OTHER_ROWS] = true,

@@ -453,6 +453,23 @@ static bool is_given_up(enum step_kind step)
            step == STEP_NOT_STORED || step == STEP_UNDETERMINED;
 }
 
+/* The response to a search that lacked the latest writes, or NO_POSITION. It reports no error. */
+static uint32_t find_stale_search(const struct traced_run *run, struct handling handling)
+{
+    for (uint32_t at = handling.released; at > handling.delivered; at--) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        const struct failure *failure = failure_met(run->world, entry);
+        if (failure == NULL || strcmp(failure->name, "not_refreshed") != 0) {
+            continue;
+        }
+        const uint32_t response = trace_find(run, WIRE_ANSWERED, entry->request, handling.released);
+        if (response != NO_POSITION && is_of(run, handling, response)) {
+            return response;
+        }
+    }
+    return NO_POSITION;
+}
+
 static void explain_record(struct inquiry *inquiry)
 {
     const struct traced_run *run = inquiry->run;
@@ -467,6 +484,14 @@ static void explain_record(struct inquiry *inquiry)
     const bool seems_skipped = step == STEP_ACKNOWLEDGED_UNSENT ||
                                step == STEP_SKIPPED_AT_REDELIVERY || step == STEP_NOT_STORED ||
                                step == STEP_CONFLICT_IGNORED;
+    const uint32_t search = find_stale_search(run, handling);
+    if (search != NO_POSITION && (seems_skipped || step == STEP_PARTLY_STORED) &&
+        find_failed_write(inquiry, handling) == 0) {
+        inquiry_settle(inquiry, STEP_STALE_SEARCH, search);
+        inquiry_show(inquiry, released);
+        diagnosis->request = inquiry_request_of(inquiry, search);
+        return;
+    }
     if (step == STEP_PARTLY_STORED) {
         explain_part(inquiry, handling);
     } else if (seems_skipped && find_failure(inquiry, handling) == 0 &&
