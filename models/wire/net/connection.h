@@ -20,7 +20,7 @@ struct connection {
     struct relay_stream *relay_or_null;
     struct smtp *smtp_or_null;
     uint64_t tunnel_address; /* where it came in, if its socket has become that of a TLS tunnel */
-    size_t awaited_size; /* if its first bytes did not decide */
+    size_t awaited_size;     /* if its first bytes did not decide */
     struct buffer output;
     size_t output_sent;
     nanos active_at;
