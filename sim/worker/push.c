@@ -113,6 +113,11 @@ void push_destroy(struct push *push)
     free(push);
 }
 
+void push_forget_port(struct push *push)
+{
+    push->port = 0;
+}
+
 void push_begin_run(struct push *push, struct world *world)
 {
     push->world = world;

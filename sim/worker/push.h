@@ -17,6 +17,8 @@ struct push *push_create(const struct worker_command *command,
                          struct surroundings *surroundings,
                          struct worker_history *history);
 void push_destroy(struct push *push);
+/* Let the next run find that out again. */
+void push_forget_port(struct push *push);
 void push_begin_run(struct push *push, struct world *world);
 
 /* An attempt of the instance `env->subtask` begins, gets SIGTERM, or is gone. */

@@ -121,7 +121,7 @@ static bool follow_request(struct follower *follower,
     const bool carries =
         chain_index_in(follower->run, request, follower->chain.record) < request->record_count;
     /* A worker may look a row up before it writes or skips it. */
-    if (carries && feed_of(follower->run->world) != NULL && message_is_read(request->method)) {
+    if (carries && feed_of(follower->run->world) != NULL && message_is_read(request)) {
         follower->follows[entry->request] = true;
         return true;
     }

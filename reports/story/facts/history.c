@@ -50,7 +50,7 @@ static bool has_sessions(const struct traced_run *run, uint32_t issued)
 /* A prepared statement is sent without its text, but PostgreSQL's response names its kind. */
 bool history_is_read(const struct traced_run *run, uint32_t issued)
 {
-    if (!has_sessions(run, issued)) {
+    if (!has_sessions(run, issued) || trace_is_read(run, issued)) {
         return trace_is_read(run, issued);
     }
     const uint32_t count = run->world->journal->count;

@@ -416,10 +416,12 @@ bool message_is_of_session(const struct printed_message *request)
            strncmp(request->names, "http\n", strlen("http\n")) != 0;
 }
 
-bool message_is_read(const struct port_method *method_or_null)
+bool message_is_read(const struct printed_message *request)
 {
+    const struct port_method *method_or_null = request->method;
     return method_or_null != NULL &&
-           (words_contain(failure_catalogue.reads, bytes_of_text(method_or_null->name)) ||
+           (request->meaning == PRINT_READS ||
+            words_contain(failure_catalogue.reads, bytes_of_text(method_or_null->name)) ||
             words_contain("Read StreamingRead",
                           bytes_of_text(method_or_null->name))); /* of Spanner */
 }

@@ -49,6 +49,6 @@ bool message_has_name(struct bytes bytes, struct bytes name);
 bool message_is_of_session(const struct printed_message *request);
 
 /* Whether a call only reads. */
-bool message_is_read(const struct port_method *method_or_null);
+bool message_is_read(const struct printed_message *request);
 
 #endif

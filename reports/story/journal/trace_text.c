@@ -465,7 +465,7 @@ bool trace_is_error(const struct traced_run *run, uint32_t position)
 
 bool trace_is_read(const struct traced_run *run, uint32_t position)
 {
-    return message_is_read(trace_message(run, position)->method);
+    return message_is_read(trace_message(run, position));
 }
 
 uint32_t trace_release_of(const struct traced_run *run, record_id record)

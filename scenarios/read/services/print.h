@@ -25,6 +25,7 @@ enum print_meaning {
     PRINT_UPLOADS,    /* a request: it writes the content of what it names */
     PRINT_FINISHES_FILE, /* a response: the upload is complete, and replaces any file of its name */
     PRINT_AUTOCOMMITS,   /* a response: its statement ran outside a transaction */
+    PRINT_READS,         /* a request: it is a look-up, although its method also serves writes */
 };
 
 /* What is kept of a request or response. */

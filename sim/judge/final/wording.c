@@ -2,6 +2,7 @@
 
 #include "scenarios/read/workers/markers.h"
 #include "sim/judge/contents/names.h"
+#include "sim/judge/learned/forms.h"
 #include "sim/judge/learned/links.h"
 #include "sim/os/words.h"
 
@@ -344,7 +345,7 @@ static const char *expected_form(struct violations to, const struct difference *
     const struct part known = {.fields = effect->fields, .count = effect->field_count};
     const struct part_field *field = part_find_or_null(known, difference->field.id, 0);
     const struct field_form *form = &effect->forms[field - effect->fields];
-    if (form->own_time.is_known) {
+    if (forms_follows_message(form)) {
         return "; without faults it follows the message's own time";
     }
     return form->offsets.is_known || form->date.is_known

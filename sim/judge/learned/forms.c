@@ -206,13 +206,29 @@ offset_from(enum message_time origin, const struct copy *row, struct bytes text,
     return is_time && own != 0;
 }
 
+bool forms_follows_message(const struct field_form *form)
+{
+    return form->own_times[MESSAGE_PUBLISHED].is_known || form->own_times[MESSAGE_STAMPED].is_known;
+}
+
+static bool has_own_time(const struct field_form *form, const struct copy *row, struct bytes text)
+{
+    for (enum message_time origin = 0; origin < MESSAGE_TIME_COUNT; origin++) {
+        const struct own_time time = form->own_times[origin];
+        int64_t offset_ms = 0;
+        if (time.is_known && offset_from(origin, row, text, &offset_ms) &&
+            offset_ms >= time.least_ms && offset_ms <= time.most_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool has_time(const struct field_form *form, const struct copy *row, struct bytes text)
 {
     const struct holding *holding = row->holding;
-    int64_t offset_ms = 0;
-    if (form->own_time.is_known && !row->is_shared) {
-        return offset_from(form->own_time.origin, row, text, &offset_ms) &&
-               offset_ms >= form->own_time.least_ms && offset_ms <= form->own_time.most_ms &&
+    if (forms_follows_message(form) && !row->is_shared) {
+        return has_own_time(form, row, text) &&
                (form->time_format == 0 || form->time_format == format_of(text));
     }
     int64_t seconds = 0;
@@ -427,6 +443,7 @@ void forms_learn(const struct reference *reference,
 
 /* A time in whole seconds lies less than one behind. */
 static void see_own_times(struct own_time *time,
+                          enum message_time origin,
                           const struct final_state *state,
                           const struct effect *effect,
                           uint32_t field)
@@ -440,7 +457,7 @@ static void see_own_times(struct own_time *time,
         const struct part_field *found =
             part_find_or_null(row->part, effect->fields[field].id, field);
         int64_t offset_ms = 0;
-        time->is_known = found != NULL && offset_from(time->origin, row, found->text, &offset_ms);
+        time->is_known = found != NULL && offset_from(origin, row, found->text, &offset_ms);
         time->least_ms = offset_ms < time->least_ms ? offset_ms : time->least_ms;
         time->most_ms = offset_ms > time->most_ms ? offset_ms : time->most_ms;
         count++;
@@ -452,30 +469,49 @@ static void see_own_times(struct own_time *time,
 /* A worker that is prompt reads a clock which shows the time of its message. Only older messages tell them apart. */
 static struct own_time own_time_of(const struct reference *reference,
                                    const struct final_state *trial,
+                                   enum message_time origin,
                                    const struct effect *effect,
                                    uint32_t field,
                                    struct study *study)
 {
-    for (enum message_time origin = 0; origin < MESSAGE_TIME_COUNT; origin++) {
-        struct own_time time = {true, origin, INT64_MAX, INT64_MIN};
-        see_own_times(&time, trial, effect, field);
-        see_own_times(&time, reference->twin, effect, field);
-        struct holdings *aged = time.is_known ? study_once(study, EXPERIMENT_AGED) : NULL;
-        if (aged == NULL) {
-            continue;
-        }
-        see_own_times(&time, final_state_read(reference, aged), effect, field);
-        /* Pub/Sub's publish time is sometimes a whole second, which the rows so far may not have shown. A time in
-         * floating point may be rounded either way. */
-        const bool is_exact = time.most_ms - time.least_ms <= 1 &&
-                              (reference->has_offsets || origin == MESSAGE_STAMPED);
-        const int64_t margin_ms = is_exact ? 1 : MILLIS_PER_SECOND;
-        if (time.is_known) {
-            return (struct own_time){
-                true, origin, time.least_ms - margin_ms, time.most_ms + margin_ms};
-        }
+    struct own_time time = {.is_known = true, .least_ms = INT64_MAX, .most_ms = INT64_MIN};
+    see_own_times(&time, origin, trial, effect, field);
+    see_own_times(&time, origin, reference->twin, effect, field);
+    struct holdings *aged = time.is_known ? study_once(study, EXPERIMENT_AGED) : NULL;
+    if (aged == NULL) {
+        return (struct own_time){0};
     }
-    return (struct own_time){0};
+    see_own_times(&time, origin, final_state_read(reference, aged), effect, field);
+    if (!time.is_known) {
+        return (struct own_time){0};
+    }
+    /* Pub/Sub's publish time is sometimes a whole second, which the rows so far may not have shown. A time in
+     * floating point may be rounded either way. */
+    time.is_exact =
+        time.most_ms - time.least_ms <= 1 && (reference->has_offsets || origin == MESSAGE_STAMPED);
+    const int64_t margin_ms = time.is_exact ? 1 : MILLIS_PER_SECOND;
+    time.least_ms -= margin_ms;
+    time.most_ms += margin_ms;
+    return time;
+}
+
+/* Without faults a message is published at about its stamped time, so a field may fit both. They part when a run
+ * delays the publication. An exact fit decides; otherwise the runs have not shown which one the worker stores. */
+static void learn_own_times(const struct reference *reference,
+                            const struct final_state *trial,
+                            struct effect *effect,
+                            uint32_t field,
+                            struct study *study)
+{
+    struct own_time *times = effect->forms[field].own_times;
+    bool has_exact = false;
+    for (enum message_time origin = 0; origin < MESSAGE_TIME_COUNT; origin++) {
+        times[origin] = own_time_of(reference, trial, origin, effect, field, study);
+        has_exact |= times[origin].is_exact;
+    }
+    for (enum message_time origin = 0; origin < MESSAGE_TIME_COUNT; origin++) {
+        times[origin].is_known &= times[origin].is_exact || !has_exact;
+    }
 }
 
 void forms_learn_own_times(const struct reference *reference,
@@ -486,7 +522,7 @@ void forms_learn_own_times(const struct reference *reference,
     for (uint32_t i = 0; i < effect->field_count; i++) {
         if (effect->forms[i].offsets.is_known && effect->role == EFFECT_OWED &&
             effect->multiple == 1) {
-            effect->forms[i].own_time = own_time_of(reference, trial, effect, i, study);
+            learn_own_times(reference, trial, effect, i, study);
         }
     }
 }

@@ -20,6 +20,9 @@ void forms_learn_own_times(const struct reference *reference,
                            struct effect *effect,
                            struct study *study);
 
+/* Whether a field is one of those. */
+bool forms_follows_message(const struct field_form *form);
+
 /* Whether a row has a field of its effect in the form that it always has without faults. */
 bool forms_fit(const struct copy *row, uint64_t field_id);
 

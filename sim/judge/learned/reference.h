@@ -75,7 +75,7 @@ struct time_offsets {
 /* A time that is not read from the clock, but is one of the times of its message, perhaps moved by a constant. */
 struct own_time {
     bool is_known;
-    enum message_time origin;
+    bool is_exact;
     int64_t least_ms; /* ahead of that */
     int64_t most_ms;
 };
@@ -90,7 +90,7 @@ struct field_form {
     size_t least_size;   /* of such an id */
     uint32_t word_count; /* or 0, if that varies */
     struct time_offsets offsets;
-    struct own_time own_time;
+    struct own_time own_times[MESSAGE_TIME_COUNT];
     uint64_t time_format;     /* a digest of its unit and punctuation; 0 if they vary */
     struct time_offsets date; /* the first one in its text */
 };

@@ -135,6 +135,9 @@ static bool run_once(struct learning *learning, uint32_t rows, bool is_one_at_a_
     const bool lacked_database = database_needs_learn(learning);
     if (!lacked_database) {
         evidence_keep(learning, &run);
+    } else {
+        /* A consumer may not ask for messages until its database is healthy. */
+        push_forget_port(learning->worker->push);
     }
     trial_record_fini(&learning->worker->trial_record);
     reproducer_destroy(reproducer);

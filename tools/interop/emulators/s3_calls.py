@@ -120,7 +120,7 @@ class Sequence:
         elif choice < 0.95:
             listed = [
                 {"PartNumber": number, "ETag": etag if self.random.random() < 0.9 else UNKNOWN_ETAG}
-                for number, etag in sorted(parts.items(), reverse=self.random.random() < 0.1)
+                for number, etag in sorted(parts.items(), reverse=self.random.random() < 0.1 and is_open)
             ]
             # S3 does not document which of two errors wins, so only a valid list gets a condition.
             etags = [part["ETag"] for part in listed]

@@ -56,24 +56,43 @@ static struct log_error reaction_to(const struct traced_run *run, uint32_t failu
     return asides_last_error(run, (struct aside_range){start, end, failure});
 }
 
+/* Whether the entry at a position sends a request that equals another one, and meets no fault. */
+static bool succeeds_alike(const struct inquiry *inquiry, uint32_t at, uint32_t issued)
+{
+    const struct traced_run *run = inquiry->run;
+    if (trace_entry(run, at)->kind != WIRE_ISSUED ||
+        trace_message(run, at)->method != trace_message(run, issued)->method ||
+        trace_entry(run, at)->value != trace_entry(run, issued)->value) {
+        return false;
+    }
+    const uint32_t response = inquiry_response(inquiry, at);
+    return response != NO_POSITION && !inquiry_is_faulted(run, response);
+}
+
+/* A write that an earlier delivery has made is not the one that is missing. */
+static bool
+was_made_before(const struct inquiry *inquiry, struct handling handling, uint32_t issued)
+{
+    for (uint32_t at = 0; at < handling.delivered; at++) {
+        if (succeeds_alike(inquiry, at, issued)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether the request took effect all the same, or an equal one succeeded. */
 static bool is_overcome(const struct inquiry *inquiry, struct handling handling, uint32_t issued)
 {
     const struct traced_run *run = inquiry->run;
-    const struct printed_message *failed = trace_message(run, issued);
     for (uint32_t at = issued; at < handling.released; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
         if (entry->request == trace_entry(run, issued)->request) {
             if (entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED) {
                 return true;
             }
-        } else if (entry->kind == WIRE_ISSUED && is_of(run, handling, at) &&
-                   trace_message(run, at)->method == failed->method &&
-                   entry->value == trace_entry(run, issued)->value) {
-            const uint32_t response = inquiry_response(inquiry, at);
-            if (response != NO_POSITION && !inquiry_is_faulted(run, response)) {
-                return true;
-            }
+        } else if (is_of(run, handling, at) && succeeds_alike(inquiry, at, issued)) {
+            return true;
         }
     }
     return false;
@@ -96,7 +115,9 @@ static uint32_t weight_of(const struct inquiry *inquiry, struct handling handlin
     if (is_overcome(inquiry, handling, issued)) {
         return !carries && reaction_to(run, failure).trace.size > 0 ? 1 : 0;
     }
-    return carries ? 4 : trace_is_read(run, issued) ? 2 : 3;
+    return carries && !was_made_before(inquiry, handling, issued) ? 4
+           : trace_is_read(run, issued)                           ? 2
+                                                                  : 3;
 }
 
 /* The fault that the process did not get over while it had the message, or 0. */

@@ -1,6 +1,7 @@
 /* How traces show the round trips to a real server. PostgreSQL's look as they do on the model. */
 #include "scenarios/read/services/wiring.h"
 
+#include "models/wire/frames/http.h"
 #include "models/wire/frames/messages.h"
 #include "models/wire/frames/protocol.h"
 #include "scenarios/read/services/service.h"
@@ -13,6 +14,9 @@ static enum print_meaning meaning_of_request(const struct relay_request *request
         return wiring_postgres.print->meaning(
             &postgres_request_message,
             &(struct postgres_request){request->sequence, request->data});
+    }
+    if (protocol == &protocol_http && http1_header(request->data, HTTP_READS_HEADER).size > 0) {
+        return PRINT_READS;
     }
     struct dialogue dialogue = {.is_logged_in = true};
     if (protocol == &protocol_mysql) {

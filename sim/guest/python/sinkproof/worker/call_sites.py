@@ -241,6 +241,7 @@ _NOTES: dict[str, dict[str, _Note]] = {
     "psycopg": {"Cursor.execute": _execute, "Cursor.executemany": _execute},
     "psycopg.cursor_async": {"AsyncCursor.execute": _execute, "AsyncCursor.executemany": _execute},
     "psycopg2": {},
+    "aiohttp.resolver": {},
     "psycopg2.extras": {"DictCursor.execute": _execute, "RealDictCursor.execute": _execute},
     "asyncpg.connection": {f"Connection.{name}": _execute for name in _ASYNCPG_CALLS},
     "pymysql.cursors": {"Cursor.execute": _execute},
@@ -272,6 +273,9 @@ def _noting(function: Callable[..., Any], note: _Note) -> Callable[..., Any]:
 def _patch(module: ModuleType, module_name: str) -> None:
     if module_name == "psycopg2":
         _patch_psycopg2(module)
+    if module_name == "aiohttp.resolver":
+        # With aiodns it would ask a name server, and only the C library's look-ups are served.
+        vars(module)["DefaultResolver"] = module.ThreadedResolver
     for path, note in _NOTES[module_name].items():
         kind, _, name = path.rpartition(".")
         owner: Any = getattr(module, kind, None) if kind else module
