@@ -201,6 +201,8 @@ const char *worker_runs_lack(struct worker *worker)
 /* The source still holds these rows, so nothing is lost. Some teams prefer a worker that stops or waits. */
 static void ask_about_waiting_rows(struct hosted *hosted, struct feed_outcome outcome)
 {
+    /* --auto-restart has answered that rows may wait for a restart. */
+    const bool has_probe = feed_plan(feed_of(hosted->run.world))->habits.has_probe;
     if (outcome.ending == FEED_BLOCKED) {
         hosted_ask(hosted,
                    (struct report_question){
@@ -210,7 +212,7 @@ static void ask_about_waiting_rows(struct hosted *hosted, struct feed_outcome ou
                        .remedy = "if not, send a message that cannot be parsed, or whose row is "
                                  "rejected, to a dead-letter topic, and go on"});
     } else if (outcome.ending == FEED_LEFT_WAITING ||
-               (outcome.needed_restart && outcome.ending != FEED_STUCK)) {
+               (outcome.needed_restart && outcome.ending != FEED_STUCK && !has_probe)) {
         hosted_ask(hosted,
                    (struct report_question){
                        .id = "waiting/last-rows",
