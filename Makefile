@@ -18,9 +18,9 @@ MAKEFLAGS += -rR --warn-undefined-variables
 # --- What a user may set -----------------------------------------------------------------------
 
 GCC ?= gcc
-CLANG ?= clang
+CLANG ?= clang-22
 CLANG_FORMAT ?= clang-format
-CLANG_TIDY ?= clang-tidy
+CLANG_TIDY ?= clang-tidy-22
 CFLAGS ?=
 # Results of tests and linters are kept in this folder, by default ~/.cache/sinkproof, and objects in
 # ccache's. SINKPROOF_CACHE=off uses neither.
@@ -36,7 +36,7 @@ PREFIX ?= /usr/local
 DESTDIR ?=
 # What install puts into PREFIX/bin.
 BINARY ?= build/sinkproof
-# Warnings are errors with the compilers that CI uses, gcc 12 and clang 14; a newer one may warn
+# Warnings are errors with the compilers that CI uses, gcc 16 and clang 22; another one may warn
 # about more. WERROR=1 or 0 decides for any compiler. V=1 prints whole commands.
 WERROR ?=
 V ?= 0
@@ -92,14 +92,14 @@ WARNINGS_CLANG := -Wcomma -Wunreachable-code -Wconditional-uninitialized -Wassig
     -Wextra-semi-stmt -Wmissing-variable-declarations
 
 is_version = $(if $(filter $2 $2.%,$(shell $1 -dumpversion 2>/dev/null)),1,0)
-WERROR_GCC := $(call is_version,$(GCC),12)
-WERROR_CLANG := $(call is_version,$(CLANG),14)
+WERROR_GCC := $(call is_version,$(GCC),16)
+WERROR_CLANG := $(call is_version,$(CLANG),22)
 
 # Red zones make frames larger than the code asked for.
 SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer \
     -Wframe-larger-than=65536
 
-# Strict C11 is itself a fence: without POSIX macros, clocks and files are undeclared. What
+# Strict C23 is itself a fence: without POSIX macros, clocks and files are undeclared. What
 # iso_only selects gets none. Tests that expect a failing CHECK leave by longjmp, and gcc's warning
 # about clobbered variables fires inside cmocka's macros for it. Full debug information takes a
 # fifth of the build, so the release has it only for code that a plugin's author steps through.
@@ -108,7 +108,7 @@ RARELY_RUN := reports/% $(addprefix sim/,servers/% sweep/% run/% check/% claims/
     $(addprefix scenarios/read/,flink/% plugin/% tables/% project/%)
 rarely_run = $(filter $(RARELY_RUN),$(filter-out reports/story/% sim/claims/bench/%,$1))
 iso_only = $(filter-out models/wire/%,$(filter sinks/% sim/core/% models/%,$1))
-LANGUAGE := -std=c11 -pedantic -fno-common -ffp-contract=off -I. $(THIRD_PARTY)
+LANGUAGE := -std=c23 -pedantic -fno-common -ffp-contract=off -I. $(THIRD_PARTY)
 file_flags = $(if $(call iso_only,$2)$(filter sim/guest/%,$2),,-D_POSIX_C_SOURCE=200809L) \
     $(if $(filter release/sinks/% release/sim/guest/%,$1/$2),-fPIC -fvisibility=hidden) \
     $(if $(filter release,$1),$(if $(filter-out sinks/% sim/guest/%,$2)$(filter sinks/port/%,$2),-g1)) \

@@ -1,15 +1,15 @@
 # Checks of the tree's text that need no run.
 .PHONY: lint patches refresh-mutants
 
-build/linters/installed:
+build/linters/installed: tools/make/lint.mk
 	tools/setup packages python3-venv
 	python3 -m venv $(@D)
-	$(@D)/bin/pip install -q ruff==0.11.13 mypy==1.16.1
+	$(@D)/bin/pip install -q ruff==0.17.8 mypy==2.5.0
 	touch $@
 
 .PHONY: lint-tools
 lint-tools:
-	tools/setup packages clang-tidy shellcheck
+	tools/setup packages clang-tidy-22 shellcheck
 
 lint: build/linters/installed lint-tools ## clang-tidy, shellcheck, ruff and mypy on files added since 0.1.0
 	@$(if $(ANALYZER_FLAGS),$(call sampled,the static analyzer in its shallow mode))

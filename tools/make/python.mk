@@ -8,7 +8,7 @@ CI_STEPS += python-host python-manual
 CHECK_STEPS += python-host python-manual
 
 build/linters/pytest-installed: build/linters/installed tools/make/python.mk
-	$(PYTHON_TOOLS)/pip install -q --disable-pip-version-check pytest==9.2.0 debugpy==1.8.23 coverage==7.18.0
+	$(PYTHON_TOOLS)/pip install -q --disable-pip-version-check pytest==9.2.0 debugpy==1.8.23 coverage==7.19.0
 	touch $@
 
 TEST_HOST := PYTHONPATH=$(abspath $(PYTHON_HOST)) SINKPROOF=$(abspath build/sinkproof) \
