@@ -15,7 +15,7 @@ NOT_SOURCES = ".git build target __pycache__ .*_cache sinkproof-failures *.swp *
 # What only the checks of docs read.
 PROSE = ["README.md", "docs/*.md", "tools/*.md", "tools/cases/results.jsonl"]
 # Programs that need not come from a Debian package.
-PROGRAMS = "make cc gcc clang ld java javac mvn python3 node go".split()
+PROGRAMS = "make cc gcc clang-22 ld java javac mvn python3 node go".split()
 SETTING_PREFIXES = ("SINKPROOF", "JAVA_", "PYTHON", "ASAN_", "UBSAN_")
 SCRIPT_SETTINGS = {"CC", "SEEDS", "EVERY", "MIRROR", "JAVA_SEEDS", "SQL_SEEDS"}
 NOT_SETTINGS = {"SINKPROOF_CACHE", "SINKPROOF_REFUSALS"}

@@ -143,7 +143,7 @@ def test_a_step_during_which_a_source_changed_is_not_remembered():
 
 def test_a_header_tool_flag_or_configuration_repeats_clang_tidy():
     def ran(*flags):
-        status, _, logged = tool("cached.py", "tidy", "x.c", "clang", "../bin/tidy", *flags)
+        status, _, logged = tool("cached.py", "tidy", "x.c", "clang-22", "../bin/tidy", *flags)
         assert status == 0
         return bool(logged)
 

@@ -93,7 +93,7 @@ def test_a_correct_sink_returns_the_report() -> None:
 
 
 def test_a_violation_is_an_assertion_with_the_report(tmp_path: Path) -> None:
-    with pytest.raises(AssertionError, match="broken: .*\n(.*\n)*.*replay: "):
+    with pytest.raises(AssertionError, match=r"broken: .*\n(.*\n)*.*replay: "):
         check(CarelessSink, "--stop-at", "any", "--jobs", "1", "--out", tmp_path)
 
 

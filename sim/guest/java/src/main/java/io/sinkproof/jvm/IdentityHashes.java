@@ -86,7 +86,7 @@ final class IdentityHashes implements ClassFileTransformer {
             // A map hashes the keys that it is given, and those that it deserializes.
             boolean getsKey = type.startsWith("(Ljava/lang/Object;") || method.equals("readObject");
             boolean hashes = owner == Enum.class ? method.equals("hashCode") : getsKey;
-            return hashes ? new Redirector(code) : code;
+            return hashes ? new Redirector(code, owner == Enum.class) : code;
           }
         };
     reader.accept(visitor, 0);
@@ -95,8 +95,11 @@ final class IdentityHashes implements ClassFileTransformer {
 
   /** Replaces {@code key.hashCode()} with {@code IdentityHashes.of(key)}. */
   private static final class Redirector extends MethodVisitor {
-    Redirector(MethodVisitor code) {
+    private final boolean isEnum;
+
+    Redirector(MethodVisitor code, boolean isEnum) {
       super(ASM9, code);
+      this.isEnum = isEnum;
     }
 
     @Override
@@ -107,7 +110,9 @@ final class IdentityHashes implements ClassFileTransformer {
     @Override
     public void visitMethodInsn(
         int opcode, String owner, String method, String type, boolean isInterface) {
-      if (!owner.equals("java/lang/Object") || !method.equals("hashCode")) {
+      // Enum.hashCode calls one or the other, depending on the JDK.
+      boolean isIdentity = isEnum && method.equals("identityHashCode");
+      if (!isIdentity && !(owner.equals("java/lang/Object") && method.equals("hashCode"))) {
         super.visitMethodInsn(opcode, owner, method, type, isInterface);
         return;
       }
