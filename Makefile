@@ -86,8 +86,9 @@ WARNINGS := -Wall -Wextra -Wconversion -Wsign-conversion -Wshadow -Wstrict-proto
     -Wmissing-prototypes -Wold-style-definition -Wcast-qual -Wcast-align -Wundef -Wvla \
     -Wswitch-enum -Wformat=2 -Wwrite-strings -Wpointer-arith -Wdouble-promotion -Wfloat-equal \
     -Wimplicit-fallthrough -Wnull-dereference -Wdate-time -Wframe-larger-than=16384
-WARNINGS_GCC := -Wlogical-op -Wduplicated-cond -Wduplicated-branches -Wjump-misses-init \
-    -Wstack-usage=16384
+# GCC may name clang on a system without GCC 16.
+WARNINGS_GCC := -Wno-unknown-warning-option -Wlogical-op -Wduplicated-cond -Wduplicated-branches \
+    -Wjump-misses-init -Wstack-usage=16384
 WARNINGS_CLANG := -Wcomma -Wunreachable-code -Wconditional-uninitialized -Wassign-enum \
     -Wextra-semi-stmt -Wmissing-variable-declarations
 
@@ -144,12 +145,9 @@ VARIANT_fuzz := CLANG 1 -O1 -g1 $(SANITIZE) -fsanitize=fuzzer-no-link
 VARIANT_tape := CLANG 0 -O2 -g1
 VARIANT_tape-asan := $(VARIANT_asan)
 VARIANT_pattern := GCC 0 -O1 -ftrivial-auto-var-init=pattern
-VARIANT_aarch64 := GCC 0 -O0 $(call foreign_options,aarch64,aarch64-linux-gnu)
-VARIANT_i686 := GCC 0 -O1 -Wno-psabi $(call foreign_options,i686,i386-linux-gnu)
-VARIANT_s390x := GCC 0 -O1 $(call foreign_options,s390x,s390x-linux-gnu)
-TRIPLET_aarch64 := aarch64-linux-gnu-
-TRIPLET_i686 := i686-linux-gnu-
-TRIPLET_s390x := s390x-linux-gnu-
+VARIANT_aarch64 := CLANG 0 -O0 $(call foreign_options,aarch64,aarch64-linux-gnu)
+VARIANT_i686 := CLANG 0 -O1 $(call foreign_options,i686,i386-linux-gnu)
+VARIANT_s390x := CLANG 0 -O1 $(call foreign_options,s390x,s390x-linux-gnu)
 
 VARIANTS := release debug clang asan coverage fuzz tape tape-asan pattern
 CROSS_VARIANTS := aarch64 i686 s390x
@@ -159,7 +157,7 @@ FOREIGN_VARIANTS := aarch64 i686 s390x
 
 family = $(firstword $(VARIANT_$1))
 options = $(wordlist 3,99,$(VARIANT_$1))
-compiler = $(if $(filter $(CROSS_VARIANTS),$1),$(TRIPLET_$1))$($(call family,$1))
+compiler = $($(call family,$1))$(if $(filter $(CROSS_VARIANTS),$1), --target=$1-linux-gnu)
 cflags = $(LANGUAGE) $(WARNINGS) $(WARNINGS_$(call family,$1)) \
     $(if $(filter 1,$(or $(WERROR),$(WERROR_$(call family,$1)))),-Werror) -DCHECK_SLOW_ON=$(word 2,$(VARIANT_$1)) \
     $(call options,$1) $(CFLAGS)
@@ -610,7 +608,7 @@ run: ## install what is missing, build, and watch `check` find a bug in Google's
 DEMO_JARS := build/bigquery.classpath
 $(DEMO_JARS): docs/examples/bigquery/pom.xml | java-host
 	$(say) FETCH "Flink and Google's BigQuery connector"
-	$(quiet)$(MAVEN) -f $< org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath \
+	$(quiet)$(MAVEN) -f $< org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath \
 	    -Dmdep.outputFile=$(abspath $@)
 	@touch $@
 

@@ -25,7 +25,7 @@ build/flink/classpath: $(JAVA_HOST)
 build/kafka/classpath build/jdbc/classpath: build/%/classpath: docs/examples/%/pom.xml \
     $$(wildcard docs/examples/$$*/src/main/java/example/*.java) | java-host
 	rm -rf $(@D) && mkdir -p $(@D)
-	$(MAVEN) -f $< org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath \
+	$(MAVEN) -f $< org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath \
 	    -Dmdep.outputFile=$(abspath $(@D))/jars
 	javac -proc:none -encoding UTF-8 -d $(@D)/classes -cp "$$(cat $(@D)/jars)" $(filter %.java,$^)
 	echo "$(abspath $(@D))/classes:$$(cat $(@D)/jars)" >$@

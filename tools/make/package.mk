@@ -72,11 +72,11 @@ deb: ## build/sinkproof_VERSION_ARCH.deb
 	+$(MAKE) --no-print-directory $(ALL_CORES) install BINARY=build/fast/sinkproof DESTDIR=build/deb PREFIX=/usr
 	tools/package/deb build/deb $(VERSION)
 
-build/packagers/installed:
+build/packagers/installed: tools/make/package.mk
 	tools/setup packages python3-venv
 	python3 -m venv $(@D)
-	$(@D)/bin/pip install -q --disable-pip-version-check auditwheel==6.8.2 build==1.6.1 flit_core==3.12.0 \
-	    hatchling==1.33.0 patchelf==0.19.3.0 wheel==0.45.1
+	$(@D)/bin/pip install -q --disable-pip-version-check auditwheel==6.8.2 build==1.6.1 flit_core==4.2.0 \
+	    hatchling==1.33.0 patchelf==0.19.3.0 wheel==0.48.0
 	touch $@
 
 wheel: build/packagers/installed $$(INSTALLED_JAVA) ## build/dist/sinkproof-VERSION-*.whl: the whole product, for pip

@@ -17,7 +17,7 @@ TEST_HOST := PYTHONPATH=$(abspath $(PYTHON_HOST)) SINKPROOF=$(abspath build/sink
 python-host: release shim build/linters/pytest-installed ## the Python host: ruff, mypy --strict and its unit tests
 	$(PYTHON_TOOLS)/ruff check --quiet --no-cache $(PYTHON_HOST)
 	$(PYTHON_TOOLS)/ruff format --quiet --no-cache --diff $(PYTHON_HOST)
-	$(PYTHON_TOOLS)/mypy --strict --exclude /test_ --cache-dir build/linters/cache $(PYTHON_HOST)/sinkproof
+	$(PYTHON_TOOLS)/mypy --strict --python-version 3.10 --exclude /test_ --cache-dir build/linters/cache $(PYTHON_HOST)/sinkproof
 	$(TEST_HOST) -k 'not test_the_manual'
 
 python-manual: release build/linters/pytest-installed ## those of its tests that read the manual

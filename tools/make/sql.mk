@@ -2,7 +2,7 @@
 
 # build/sql/CONNECTOR_FLINK.classpath has the jars of those versions.
 build/sql/%.classpath: docs/examples/sql/pom.xml | java-host
-	$(MAVEN) -f $< org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath \
+	$(MAVEN) -f $< org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath \
 	    -Dconnector.version=$(firstword $(subst _, ,$*)) -Dflink.version=$(lastword $(subst _, ,$*)) \
 	    $(if $(findstring _1.20,$*),-Djdbc.version=3.3.0-1.20) -Dmdep.outputFile=$(abspath $@)
 	@touch $@

@@ -10,5 +10,5 @@ $(TUTORIALS): tutorial-%: release java-host
 	tools/docs/tutorial docs/tutorials/$*.md
 
 readme: wheel ## the README's commands work as typed, for a user who has the wheel
-	tools/setup packages clang libclang-rt-dev
+	tools/setup packages clang-22 libclang-rt-22-dev
 	tools/package/tutorials build/dist/sinkproof-*.whl README

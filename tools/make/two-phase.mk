@@ -19,7 +19,7 @@ $(KAFKA_JARS)/fetched $(KAFKA_4_JARS)/fetched: tools/interop/two_phase/pom.xml
 	command -v javac >/dev/null || tools/setup packages default-jdk-headless
 	command -v mvn >/dev/null || tools/setup packages maven
 	rm -rf $(@D)
-	mvn -q -B -f $< org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy-dependencies \
+	mvn -q -B -f $< org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies \
 	    -Dkafka.version=$(kafka_version) -DoutputDirectory=$(abspath $(@D))
 	touch $@
 

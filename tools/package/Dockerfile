@@ -3,12 +3,14 @@
 FROM debian:12 AS build
 WORKDIR /source
 COPY . .
-RUN tools/setup run && make clean && make wheel
+RUN tools/setup run && tools/setup packages clang-22 && make clean && GCC=clang-22 make wheel
 
-FROM debian:12
-RUN apt-get update && apt-get install -y --no-install-recommends \
-        ca-certificates default-jdk-headless make maven python3-venv \
-    && rm -rf /var/lib/apt/lists/*
+FROM maven:3.10-eclipse-temurin-25 AS java
+
+FROM python:3.15-bookworm
+COPY --from=java /opt/java/openjdk /opt/java
+COPY --from=java /usr/share/maven /opt/maven
+ENV JAVA_HOME=/opt/java PATH=/opt/java/bin:/opt/maven/bin:$PATH
 COPY --from=build /source/build/dist /wheel
 RUN python3 -m venv /opt/sinkproof && /opt/sinkproof/bin/pip install /wheel/*.whl \
     && ln -s /opt/sinkproof/bin/sinkproof /usr/local/bin

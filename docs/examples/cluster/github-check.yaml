@@ -14,7 +14,7 @@ jobs:
       - uses: actions/setup-java@v4 # only for a Java or SQL project
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
       - name: Install sinkproof
         run: pipx install "$SINKPROOF_WHEEL"
         env:

@@ -3,7 +3,7 @@
 # On a runner that is not privileged, add --no-namespaces to the flags of a worker's check.
 # This file is validated against GitLab's schema, but has not run on GitLab.
 delivery-guarantee:
-  image: python:3.12-bookworm # a Java or SQL project also needs a JDK and Maven
+  image: python:3.15-bookworm # a Java or SQL project also needs a JDK and Maven
   script:
     - pip install "$SINKPROOF_WHEEL"
     - make .venv/installed # replace this with what builds your program

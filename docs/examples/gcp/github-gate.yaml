@@ -19,7 +19,7 @@ jobs:
       - uses: actions/checkout@v4
         with: {ref: "${{ github.event.pull_request.base.sha }}", path: base}
       - uses: actions/setup-java@v4
-        with: {distribution: temurin, java-version: 17, cache: maven}
+        with: {distribution: temurin, java-version: 25, cache: maven}
       - uses: actions/download-artifact@v4
         with: {name: connector, path: gate/connector}
       - uses: actions/download-artifact@v4
@@ -59,7 +59,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-java@v4
-        with: {distribution: temurin, java-version: 17, cache: maven}
+        with: {distribution: temurin, java-version: 25, cache: maven}
       - uses: actions/download-artifact@v4
         with: {name: connector, path: gate/connector}
       - run: pipx install "$SINKPROOF_WHEEL"

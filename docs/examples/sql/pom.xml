@@ -65,7 +65,7 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
-      <version>42.7.7</version>
+      <version>42.7.15</version>
     </dependency>
     <dependency>
       <groupId>org.apache.flink</groupId>

@@ -122,7 +122,7 @@ def maven_jars(dependency: Dependency) -> list[str]:
         must(
             *("env", f"MAVEN_OPTS={' '.join(QUICK_JVM)}", "flock", MAVEN_LOCK),
             *("mvn", "-B", "-q", "-f", f"{folder}/pom.xml", *shlex.split(dependency.maven_flags)),
-            "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath",
+            "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath",
             f"-Dsinkproof.hosts={HOST_JAR.parent.absolute()}",
             *("-DexcludeGroupIds=io.sinkproof", f"-Dmdep.outputFile={folder}/jars"),
         )

@@ -1,5 +1,5 @@
 module write
 
-go 1.26
+go 1.27
 
-require cloud.google.com/go/bigquery v1.86.3
+require cloud.google.com/go/bigquery v1.87.0

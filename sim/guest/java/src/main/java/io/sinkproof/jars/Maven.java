@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 record Maven(String program, Path cache) {
   private static final String GOAL =
-      "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath";
+      "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath";
 
   private static final String POM =
       """
