@@ -138,17 +138,15 @@ def python_of(dependency: Dependency) -> str:
         return must(dependency.python, "-c", "import sys; print(sys.executable)").strip()
     listed = Path(dependency.requirements).read_text() if dependency.requirements else ""
     wanted = "\n".join([listed, *dependency.pypi])
-    # A library may not run on the latest Python yet.
-    pinned = Path(dependency.requirements).parent / ".python-version"
-    python = f"python{pinned.read_text().strip()}" if listed and pinned.exists() else sys.executable
 
     def install(folder: Path) -> None:
         (folder / "wanted").write_text(wanted)
-        must(python, "-m", "venv", folder)
+        must(dependency.interpreter or sys.executable, "-m", "venv", folder)
         must(folder / "bin/pip", "install", "-q", "--no-compile", "-r", folder / "wanted")
         must("tools/interop/clients/keep-offline", folder)
 
-    return str(downloaded([sys.version, wanted], install) / "bin/python") if wanted else ""
+    key = [dependency.interpreter or sys.version, wanted]
+    return str(downloaded(key, install) / "bin/python") if wanted else ""
 
 
 def compile_java(sources: list[Path], classpath: list[str], into: Path) -> None:

@@ -37,6 +37,7 @@ class Dependency:
     flags: str = ""
     pypi: list[str] = field(default_factory=list)
     requirements: str = ""
+    interpreter: str = ""
     python: str = ""
     debian: list[str] = field(default_factory=list)
     programs: list[str] = field(default_factory=list)

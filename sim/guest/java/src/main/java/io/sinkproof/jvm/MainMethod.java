@@ -1,12 +1,18 @@
 package io.sinkproof.jvm;
 
 import java.io.IOException;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.jar.JarFile;
+import java.util.stream.Stream;
 
 /** What the {@code java} command calls. */
 record MainMethod(String type, List<String> arguments) {
@@ -43,8 +49,26 @@ record MainMethod(String type, List<String> arguments) {
   }
 
   void call(ClassLoader loader) throws ReflectiveOperationException {
-    Method main = Class.forName(type, true, loader).getMethod("main", String[].class);
+    Class<?> owner = Class.forName(type, true, loader);
+    Method main = find(owner, String[].class).or(() -> find(owner)).orElseThrow();
     main.setAccessible(true);
-    main.invoke(null, (Object) arguments.toArray(String[]::new));
+    Object instance = null;
+    if (!Modifier.isStatic(main.getModifiers())) {
+      Constructor<?> constructor = owner.getDeclaredConstructor();
+      constructor.setAccessible(true);
+      instance = constructor.newInstance();
+    }
+    Object[] given = {arguments.toArray(String[]::new)};
+    main.invoke(instance, Arrays.copyOf(given, main.getParameterCount()));
+  }
+
+  /** Since Java 25 (JEP 512), main need not be public or static, or take the arguments. */
+  private static Optional<Method> find(Class<?> owner, Class<?>... parameters) {
+    return Stream.<Class<?>>iterate(owner, Objects::nonNull, Class::getSuperclass)
+        .flatMap(each -> Stream.of(each.getDeclaredMethods()))
+        .filter(method -> method.getName().equals("main"))
+        .filter(method -> !Modifier.isPrivate(method.getModifiers()))
+        .filter(method -> Arrays.equals(method.getParameterTypes(), parameters))
+        .findFirst();
   }
 }
