@@ -78,20 +78,20 @@ def test_the_reader_knows_every_premise() -> None:
         ),
         (
             (SECOND, 1, 1, 6),
-            "read-once restarted sent not-of-others failed error-inside not-retried tied"
+            ("read-once restarted sent not-of-others failed error-inside not-retried tied"
             " refused-and-revoked staged other-request requested unfinished read not-checkpointed"
-            " served at-service after-failure at-error disturbed repositioned",
+            " served at-service after-failure at-error disturbed repositioned"),
         ),
         (
             (THIRD, 1, 1, 7),
-            "read-once unsent not-of-others failed not-retried tied not-refused other-request"
+            ("read-once unsent not-of-others failed not-retried tied not-refused other-request"
             " requested unanswered read passed checkpointed commit-called at-error threw-again"
-            " disturbed given-up gone zombie",
+            " disturbed given-up gone zombie"),
         ),
         (
             (FOURTH, 1, 1, 3),
-            "released read-once unsent not-of-others not-retried tied not-refused other-request"
-            " requested unfinished read passed not-checkpointed served rebalanced exhausted",
+            ("released read-once unsent not-of-others not-retried tied not-refused other-request"
+            " requested unfinished read passed not-checkpointed served rebalanced exhausted"),
         ),
     ],
 )

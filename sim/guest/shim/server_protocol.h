@@ -51,6 +51,7 @@ enum shim_rehearsal_word {
     SHIM_REHEARSAL_HAS_NO_MAIN = -11, /* the command names a module or a source file */
     SHIM_REHEARSAL_SHARES_OWN_CLASS =
         -12, /* the libraries' loader has loaded a class of the user */
+    SHIM_REHEARSAL_HAS_VIRTUAL_THREADS = -13,
 };
 
 #endif

@@ -74,7 +74,8 @@ static bool take_words(struct origins *origins)
     bool has_exited = false;
     for (int32_t word = fork_server_hear(server); word != 0; word = fork_server_hear(server)) {
         has_exited |= word == SHIM_REHEARSAL_EXITED;
-        if (word == SHIM_REHEARSAL_HAS_NO_MAIN || word == SHIM_REHEARSAL_SHARES_OWN_CLASS) {
+        if (word == SHIM_REHEARSAL_HAS_NO_MAIN || word == SHIM_REHEARSAL_SHARES_OWN_CLASS ||
+            word == SHIM_REHEARSAL_HAS_VIRTUAL_THREADS) {
             origins->refusal = (enum shim_rehearsal_word)word;
         }
     }

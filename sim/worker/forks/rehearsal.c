@@ -89,6 +89,8 @@ static const char *why_it_ended(struct hosted *hosted, const struct origins *ori
         return "its command names neither a main class nor a jar";
     case SHIM_REHEARSAL_SHARES_OWN_CLASS:
         return "a library loads one of its own classes, whose static fields would outlive a kill";
+    case SHIM_REHEARSAL_HAS_VIRTUAL_THREADS:
+        return "it uses virtual threads, whose scheduler would outlive a kill";
     case SHIM_REHEARSAL_SILENT:
     case SHIM_REHEARSAL_EXITED:
         break;

@@ -195,7 +195,8 @@ def expand(name: str, row: Row) -> Iterator[tuple[str, Row]]:
         full_name = "-".join([name, *values])
         if not re.fullmatch(r"\w[\w.+-]*", full_name):
             raise TableError(f"the name {full_name!r} may have only letters, digits and _.+-")
-        tier = {"tier": tiers[value] for value in values if value in tiers}
+        named = [tiers[value] for value in values if value in tiers]
+        tier = {"tier": named[-1]} if named else {}
         yield full_name, fill(row, dict(zip(each, values, strict=True))) | tier
 
 
@@ -283,12 +284,12 @@ def pin(case: Case, key: str, ids: list[str]) -> None:
     """Writes the ids of `findings` or `questions` into the row of the case, and leaves the rest of its file as it is."""
     text = case.file.read_text(encoding="utf-8")
     header = rf'^\[case\."?{re.escape(case.row)}"?\].*?\n'
-    row = re.search(rf"{header}(.*?)(?=^\[+(?:case|dependency)\.|\Z)", text, re.M | re.S)
+    row = re.search(rf"{header}(.*?)(?=^\[+(?:case|dependency)\.|\Z)", text, re.MULTILINE | re.DOTALL)
     if row is None:
         raise TableError(f"{case.file}: no line [case.{case.row}]")
     line = f"{key} = {json.dumps(ids, indent=4 if len(ids) > 1 else None)}\n"
-    old = re.search(rf'^{key} = \[(?:"[^"]*"|[^]"])*\].*\n?', row[1], re.M)
-    after = re.search(r"(?:^(?:status|oracle) = .*\n)+", row[1], re.M)
+    old = re.search(rf'^{key} = \[(?:"[^"]*"|[^]"])*\].*\n?', row[1], re.MULTILINE)
+    after = re.search(r"(?:^(?:status|oracle) = .*\n)+", row[1], re.MULTILINE)
     start, end = old.span() if old else (after.end(),) * 2 if after else (0, 0)
     at = row.start(1)
     case.file.write_text(text[: at + start] + line + text[at + end :], encoding="utf-8")

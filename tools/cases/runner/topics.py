@@ -47,7 +47,7 @@ def services() -> dict[str, str]:
 
 
 def flink_versions() -> set[str]:
-    line = re.search(r"^FLINK_VERSIONS := (.*)", Path("tools/make/java.mk").read_text(), re.M)
+    line = re.search(r"^FLINK_VERSIONS := (.*)", Path("tools/make/java.mk").read_text(), re.MULTILINE)
     return set(re.findall(r"(\d+\.\d+)\.\d+", line[1] if line else ""))
 
 

@@ -50,7 +50,8 @@ def follow(seed: int, real: RealSide, ours: HostSide) -> None:
 def in_order(lines: list[str]) -> list[str]:
     result: list[str] = []
     for is_put, group in itertools.groupby(lines, lambda line: line.startswith("put")):
-        result += sorted(group, key=lambda line: line.split(":")[0]) if is_put else group
+        batch = list(group)
+        result += sorted(batch, key=lambda line: line.split(":")[0]) if is_put else batch
     return result
 
 

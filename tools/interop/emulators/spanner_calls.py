@@ -61,7 +61,7 @@ KEY_VALUES: dict[str, list[Any]] = {
         "99999999999999999999999999999.999999999",
     ],
 }
-VALUES = KEY_VALUES | {
+VALUES: dict[str, list[Any]] = KEY_VALUES | {
     "FLOAT32": [0.5, "NaN"],
     "JSON": ['{"a":[1,null]}', "true"],
     "ARRAY<INT64>": [[], ["1", None, "-3"]],

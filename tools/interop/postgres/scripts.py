@@ -13,8 +13,8 @@ SESSIONS = 3
 TABLES = [
     "CREATE TABLE t (k int PRIMARY KEY, v bigint NOT NULL CHECK (v >= 0), u varchar(3) UNIQUE)",
     "CREATE TABLE log (k int, note text DEFAULT 'none')",
-    "CREATE TABLE typed (k int PRIMARY KEY, f float8, n numeric(8, 2), b boolean, s text,"
-    " at timestamptz, y bytea, id uuid)",
+    ("CREATE TABLE typed (k int PRIMARY KEY, f float8, n numeric(8, 2), b boolean, s text,"
+    " at timestamptz, y bytea, id uuid)"),
 ]
 UPSERT = "INSERT INTO t VALUES (?, ?, ?) ON CONFLICT (k) DO UPDATE SET "
 

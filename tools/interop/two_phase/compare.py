@@ -49,7 +49,7 @@ def start_real(model: str, folder: Path, jars: str) -> AbstractContextManager[Ru
         return java_driver("KafkaDriver.java", jars, str(folder))
     if model == "files":
         return posix_files.start(folder)
-    import postgres  # noqa: PLC0415 - only this comparison needs psycopg2
+    import postgres
 
     return postgres.start(folder)
 

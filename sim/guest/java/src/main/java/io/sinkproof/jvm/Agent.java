@@ -182,6 +182,7 @@ public final class Agent {
     writer.visitField(ACC_PUBLIC | ACC_STATIC, "nextOnThread", "L" + SUPPLIER + ";", null, null);
     writer.visitField(ACC_PUBLIC | ACC_STATIC, "fill", "L" + CONSUMER + ";", null, null);
     writer.visitField(ACC_PUBLIC | ACC_STATIC, "opened", "L" + CONSUMER + ";", null, null);
+    writer.visitField(ACC_PUBLIC | ACC_STATIC, "sent", "L" + CONSUMER + ";", null, null);
     writer.visitField(
         ACC_PUBLIC | ACC_STATIC, "hash", "L" + IdentityHashes.FUNCTION + ";", null, null);
     Map<String, Set<Module>> opens = Map.of("java.util", Set.of(Agent.class.getModule()));
@@ -193,12 +194,20 @@ public final class Agent {
     bridge.getField("nextOnThread").set(null, (LongSupplier) Seeds::nextOnThread);
     bridge.getField("fill").set(null, (Consumer<byte[]>) Seeds::fill);
     bridge.getField("opened").set(null, (Consumer<InetSocketAddress>) Connections::opened);
+    bridge.getField("sent").set(null, (Consumer<Object>) WorkerCalls::jdkHttp);
     bridge.getField("hash").set(null, (ToIntFunction<Object>) IdentityHashes::of);
   }
 
   static void draw(MethodVisitor code, String source) {
     code.visitFieldInsn(GETSTATIC, BRIDGE, source, "L" + SUPPLIER + ";");
     code.visitMethodInsn(INVOKEINTERFACE, SUPPLIER, "getAsLong", "()J", true);
+  }
+
+  /** Inserts {@code WorkerCalls.jdkHttp(request)}. */
+  static void reportRequest(MethodVisitor code) {
+    code.visitFieldInsn(GETSTATIC, BRIDGE, "sent", "L" + CONSUMER + ";");
+    code.visitVarInsn(ALOAD, 1);
+    code.visitMethodInsn(INVOKEINTERFACE, CONSUMER, "accept", "(Ljava/lang/Object;)V", true);
   }
 
   private static void loadRandomState(MethodVisitor code) {

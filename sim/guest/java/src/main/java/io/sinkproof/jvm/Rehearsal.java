@@ -20,6 +20,7 @@ final class Rehearsal {
   private static final int EXITED = -10;
   private static final int HAS_NO_MAIN = -11;
   private static final int SHARES_OWN_CLASS = -12;
+  private static final int HAS_VIRTUAL_THREADS = -13;
 
   /** Null outside a rehearsal. */
   private static volatile Thread server;
@@ -40,6 +41,9 @@ final class Rehearsal {
     MainMethod main = MainMethod.ofThisProcess();
     if (main == null) {
       giveUp(HAS_NO_MAIN);
+    }
+    if (loaded.contains("jdk/internal/misc/CarrierThread")) {
+      giveUp(HAS_VIRTUAL_THREADS);
     }
     OwnClasses classes = OwnClasses.copy(own);
     SharedState state = new SharedState(loaded);

@@ -45,6 +45,9 @@ final class SharedState {
           "java/net/URL factory",
           "java/util/concurrent/CompletableFuture$Delayer delayer workQueue",
           "java/util/concurrent/Executors$DefaultThreadFactory poolNumber",
+          "java/util/concurrent/ForkJoinPool common ctl",
+          "java/util/concurrent/ForkJoinPool common delayScheduler",
+          "java/util/concurrent/ForkJoinPool common queues",
           "sun/net/www/http/HttpClient kac",
           "sun/net/www/http/HttpClient kac keepAliveTimer",
           "google/auth/oauth2/GoogleCredentials defaultCredentialsProvider cachedCredentials",
@@ -152,6 +155,9 @@ final class SharedState {
     } else if (value instanceof Collection<?> items) {
       List<?> before = new ArrayList<>(items);
       restorers.add(() -> items.retainAll(before));
+    } else if (value instanceof Object[] items) {
+      Object[] before = items.clone();
+      restorers.add(() -> System.arraycopy(before, 0, items, 0, before.length));
     } else if (value instanceof Map<?, ?> map) {
       keepEntries(map);
     }

@@ -15,6 +15,7 @@ import org.objectweb.asm.MethodVisitor;
 /** Makes the methods of client libraries report to {@link WorkerCalls}. */
 final class WorkerCallPatcher implements ClassFileTransformer {
   private static final String SITES = "io/sinkproof/jvm/WorkerCalls";
+  private static final String JDK_CLIENT = "jdk/internal/net/http/HttpClientFacade";
   private static final String CLOUD = "com/google/cloud/";
   private static final Map<String, String> ACK = Map.of("ack", "release");
   private static final Map<String, String> APPEND = Map.of("append", "write");
@@ -26,11 +27,12 @@ final class WorkerCallPatcher implements ClassFileTransformer {
           "executeBatch", "execute",
           "executeQuery", "query");
 
-  /** The role of each method, by class. "grpc" and "http" stand for the request's path. */
+  /** The role of each method, by class. "grpc", "http" and "jdk" stand for the request's path. */
   private static final Map<String, Map<String, String>> ROLES =
       Map.ofEntries(
           entry("io/grpc/internal/ManagedChannelImpl", Map.of("newCall", "grpc")),
           entry("com/google/api/client/http/HttpRequest", Map.of("execute", "http")),
+          entry(JDK_CLIENT, Map.of("send", "jdk", "sendAsync", "jdk")),
           entry("com/google/api/gax/batching/BatcherImpl", Map.of("add", "write")),
           entry(CLOUD + "pubsub/v1/Subscriber", Map.of("startAsync", "read")),
           entry(CLOUD + "pubsub/v1/Publisher", Map.of("publish", "write")),
@@ -56,7 +58,7 @@ final class WorkerCallPatcher implements ClassFileTransformer {
   public byte[] transform(
       ClassLoader loader, String name, Class<?> owner, ProtectionDomain domain, byte[] bytes) {
     Map<String, String> roles = name == null ? null : ROLES.get(name);
-    if (roles == null || !canSeeAgent(loader)) {
+    if (roles == null || !(name.equals(JDK_CLIENT) || canSeeAgent(loader))) {
       return null;
     }
     return new MethodPatch() {
@@ -87,7 +89,9 @@ final class WorkerCallPatcher implements ClassFileTransformer {
     @Override
     public void visitCode() {
       super.visitCode();
-      if (role.equals("grpc") || role.equals("http")) {
+      if (role.equals("jdk")) {
+        Agent.reportRequest(mv);
+      } else if (role.equals("grpc") || role.equals("http")) {
         super.visitVarInsn(ALOAD, role.equals("grpc") ? 1 : 0);
         super.visitMethodInsn(INVOKESTATIC, SITES, role, "(Ljava/lang/Object;)V", false);
       } else {

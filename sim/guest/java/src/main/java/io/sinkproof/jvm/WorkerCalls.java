@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.StackWalker.StackFrame;
 import java.lang.instrument.Instrumentation;
+import java.net.http.HttpRequest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -65,6 +66,13 @@ public final class WorkerCalls {
   /** Called with an HttpRequest of Google's client. */
   public static void http(Object request) {
     note(String.valueOf(get(get(request, "getUrl"), "getRawPath")));
+  }
+
+  /** Called with an HttpRequest of the JDK's client. */
+  static void jdkHttp(Object request) {
+    if (request instanceof HttpRequest sent) {
+      note(sent.uri().getRawPath());
+    }
   }
 
   /** Called with a request's path, or with the role of another call. */
