@@ -91,8 +91,8 @@ def install(shim: ctypes.CDLL) -> None:
         code = recorder.code(loader.path) if type(loader) is SourceFileLoader else None
         return code or plain_get_code(loader, name)
 
-    def compile_script(source: bytes, path: str, mode: str) -> Any:
-        return recorder.code(path) or compile(source, path, mode)
+    def compile_script(source: bytes, path: str, mode: str, **options: Any) -> Any:
+        return recorder.code(path) or compile(source, path, mode, **options)
 
     setattr(SourceFileLoader, "get_code", get_code)  # noqa: B010
     vars(runpy)["compile"] = compile_script  # For the children of multiprocessing.
