@@ -233,6 +233,7 @@ static struct port_list with_member(struct firestore *model,
                                     const struct firestore_value *value_or_null)
 {
     const uint32_t place = place_of(fields, name);
+    CHECK(place <= fields.count);
     const void **items = FS_NEW(model, const void *, fields.count + (size_t)1);
     uint32_t count = 0;
     for (; count < place; count++) {

@@ -265,6 +265,7 @@ static struct pg_value input_json(struct pg_work *work, enum pg_type type, struc
         if (scan_text(&rest, "\\u0000")) {
             pg_fail(work, "22P05", "unsupported Unicode escape sequence");
         } else {
+            /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): rest is not empty */
             (void)scan_bytes(&rest, rest.data[0] == '\\' ? 2 : 1);
         }
     }

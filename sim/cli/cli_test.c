@@ -383,6 +383,7 @@ static void rare_marks_leave_a_tape(void **state)
     unsigned seed = 0;
     assert_status(workshop, "run " HOLDS " --seeds 1-600 --out @kept", 0);
     const char *list = workshop_read(workshop, "kept/exemplars/cloudtasks-exactly-once-small.txt");
+    /* NOLINTNEXTLINE(bugprone-unchecked-string-to-number-conversion): the seed is below 600 */
     assert_int_equal(sscanf(list,
                             "%63[^:]: in %*u of 600 runs, first "
                             "cloudtasks-exactly-once-small-seed%u.tape\n",

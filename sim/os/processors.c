@@ -17,6 +17,7 @@ static const char *read_kernel_file(struct text_pool *texts, const char *folder,
     char *text = text_memory(texts, KERNEL_FILE_MAX + 1, 1);
     FILE *file = fopen(text_format(texts, "%s/%s", folder, name), "re");
     if (file != NULL) {
+        /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): text has one byte more */
         text[fread(text, 1, KERNEL_FILE_MAX, file)] = '\0';
         (void)fclose(file);
     }

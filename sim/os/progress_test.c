@@ -35,7 +35,7 @@ static void log_after(const char *variable,
     progress_end(&progress);
     assert_int_equal(dup2(kept, STDERR_FILENO), STDERR_FILENO);
     (void)close(kept);
-    rewind(file);
+    assert_int_equal(fseek(file, 0, SEEK_SET), 0);
     log[fread(log, 1, LOG_SIZE - 1, file)] = '\0';
     (void)fclose(file);
 }
@@ -63,7 +63,7 @@ static void a_line_follows_what_standard_output_has_buffered(void **state)
     assert_int_equal(dup2(kept, STDOUT_FILENO), STDOUT_FILENO);
     (void)close(kept);
     char log[LOG_SIZE] = "";
-    rewind(file);
+    assert_int_equal(fseek(file, 0, SEEK_SET), 0);
     assert_non_null(fgets(log, sizeof log, file));
     (void)fclose(file);
     assert_string_equal(log, "report; sinkproof: progress: next\n");

@@ -71,6 +71,7 @@ static const char *create(struct backend *backend, struct bytes name, struct byt
             served_services[i]->create == NULL
                 ? ((struct creation){0})
                 : served_services[i]->create(&backend->scratch, name, schema);
+        CHECK(creation.step_count <= ARRAY_COUNT(creation.steps));
         const char *problem = creation.error_or_null;
         for (uint32_t k = 0; problem == NULL && k < creation.step_count; k++) {
             problem = call_model(backend,

@@ -5,7 +5,7 @@
 #include "sim/servers/server.h"
 
 enum server_scan mariadb_scan(struct server_pool *server, struct mirror *mirror, bool is_first);
-bool mariadb_reject_texts(struct server_pool *server, struct bytes table, struct port_texts texts);
+bool mariadb_reject_texts(struct server_pool *server, struct bytes name, struct port_texts texts);
 struct bytes mariadb_see_request(struct server_pool *server,
                                  struct text_pool *pool,
                                  const struct dialogue *dialogue,

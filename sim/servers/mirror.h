@@ -49,7 +49,7 @@ bool mirror_has_table(const struct mirror *mirror, struct bytes name);
 void mirror_skip_table(struct mirror *mirror, uint32_t table);
 
 /* False if the row has changed and its JSON is missing. */
-bool mirror_see(struct mirror *mirror, struct mirror_row row);
+bool mirror_see(struct mirror *mirror, struct mirror_row seen);
 
 /* Journal what was written, and what has gone because the scan did not see it. True if there was any. */
 bool mirror_finish_scan(struct mirror *mirror,

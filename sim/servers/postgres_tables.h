@@ -8,6 +8,6 @@ enum server_scan postgres_scan(struct server_pool *server, struct mirror *mirror
 void postgres_keep_start(struct server_pool *server);
 bool postgres_rewind(struct server_pool *server);
 bool postgres_forget(struct server_pool *server);
-bool postgres_reject_texts(struct server_pool *server, struct bytes table, struct port_texts texts);
+bool postgres_reject_texts(struct server_pool *server, struct bytes name, struct port_texts texts);
 
 #endif

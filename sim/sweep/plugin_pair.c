@@ -86,7 +86,7 @@ static enum err init(struct side_half *side, const struct sink_env *env, bool is
     side->env = *env;
     if (is_old) {
         struct sink_option_value *values =
-            (void *)(side->state + aligned(side->half->state_size) / sizeof(max_align_t));
+            (void *)((char *)side->state + aligned(side->half->state_size));
         for (uint32_t i = 0; i < type->option_count; i++) {
             values[i] = old_value(pair->new, env->options, &type->options[i]);
         }

@@ -49,6 +49,7 @@ static bool is_identifier(const char *text)
 {
     const size_t size =
         strspn(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_");
+    /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): strspn stops at the end */
     return size > 0 && size <= NAME_SIZE_MAX && text[size] == '\0';
 }
 

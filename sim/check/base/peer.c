@@ -163,10 +163,10 @@ static void serve(int socket, const struct options *checked)
 {
     struct text_pool texts = {0};
     struct check_subject *subject = text_memory(&texts, 1, sizeof *subject);
-    struct temporary_folder out = {0};
+    struct temporary_folder *out = text_memory(&texts, 1, sizeof *out);
     json_t *question = receive_line(socket);
-    const bool is_open = json_is_object(question) && temporary_folder_make(&out, NULL) == 0 &&
-                         open_base(&texts, checked, out.path, subject);
+    const bool is_open = json_is_object(question) && temporary_folder_make(out, NULL) == 0 &&
+                         open_base(&texts, checked, out->path, subject);
     while (is_open && json_is_object(question)) {
         send_line(socket, answer(subject, question));
         json_decref(question);
@@ -174,7 +174,7 @@ static void serve(int socket, const struct options *checked)
     }
     json_decref(question);
     check_subject_close(subject);
-    temporary_folder_remove(&out);
+    temporary_folder_remove(out);
     text_pool_fini(&texts);
 }
 
@@ -260,10 +260,8 @@ const char *peer_problem(struct base_peer *peer, struct text_pool *texts)
 {
     const char *problem = "its process has ended";
     char line[PROBLEM_SIZE];
-    if (peer->errors != NULL) {
-        rewind(peer->errors);
-    }
-    while (peer->errors != NULL && fgets(line, sizeof line, peer->errors) != NULL) {
+    const bool can_read = peer->errors != NULL && fseek(peer->errors, 0, SEEK_SET) == 0;
+    while (can_read && fgets(line, sizeof line, peer->errors) != NULL) {
         struct bytes text = words_trim(bytes_of_text(line));
         problem = words_skip(&text, "sinkproof: ") ? words_printable(texts, text) : problem;
     }

@@ -319,7 +319,7 @@ static void a_job_that_never_settles_has_stalled_and_lost_nothing(void **state)
 static void every_failure_is_injected_and_a_correct_job_survives_it(void **state)
 {
     (void)state;
-    const uint32_t count = engine_sites[ENGINE_SITE_JOB_FAILURE].outcome_count;
+    const uint16_t count = (uint16_t)engine_sites[ENGINE_SITE_JOB_FAILURE].outcome_count;
     for (uint16_t failure = 1; failure < count; failure++) {
         /* The last one restores an older checkpoint, which needs engine.older_restores. */
         const bool is_offered = failure + 1u < count;

@@ -174,6 +174,7 @@ static int open_program(const char *name, bool searches)
         if (access(path, X_OK) == 0) {
             return REAL(open)(path, O_RDONLY | O_CLOEXEC);
         }
+        /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): strcspn stops at the end */
         has_more = rest[size] != '\0';
         rest += size + 1;
     }

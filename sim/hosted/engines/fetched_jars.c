@@ -42,7 +42,7 @@ static const char *fetch(struct text_pool *pool, const struct options *options, 
     struct bytes given =
         bytes_of_text(side->classpath_or_null == NULL ? "" : side->classpath_or_null);
     if (words_skip(&given, "@") &&
-        file_read_text(pool, side->classpath_or_null + 1, &given) != ERR_OK) {
+        file_read_text(pool, (const char *)given.data, &given) != ERR_OK) {
         return text_format(
             pool, "%s: the file of the class path cannot be read", side->classpath_or_null);
     }

@@ -188,7 +188,7 @@ static const char *add_distribution(struct text_pool *pool, struct options *opti
         return text_format(pool, "--flink-home or FLINK_HOME \"%s\": it has no folder lib", home);
     }
     struct bytes own = bytes_of_text(options->classpath == NULL ? "" : options->classpath);
-    if (words_skip(&own, "@") && file_read_text(pool, options->classpath + 1, &own) != ERR_OK) {
+    if (words_skip(&own, "@") && file_read_text(pool, (const char *)own.data, &own) != ERR_OK) {
         return text_format(pool, "--classpath %s: the file cannot be read", options->classpath);
     }
     const char *first = text_copy(pool, words_split(&own, '\n'));

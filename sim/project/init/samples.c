@@ -138,7 +138,7 @@ static json_int_t score_of(struct text_pool *texts, json_t *code, struct samples
 {
     json_t *fields = json_object();
     struct source rest = {texts, "", samples.lines};
-    const char *field = "";
+    const char *field = NULL;
     for (uint32_t i = 0;
          i < FIELDS_MAX && (field = source_take(&rest, "\"([A-Za-z0-9_]+)\":")) != NULL;
          i++) {

@@ -25,7 +25,7 @@ static bool equal(const char *a, const char *b)
 static const char *image_path_in(struct text_pool *texts, const char *text)
 {
     struct source rest = {texts, "", text_format(texts, " %s", text)};
-    const char *path = "";
+    const char *path = NULL;
     do {
         path = source_take(&rest, "[ =:\"'](/[A-Za-z][^ \"';\n]*)");
     } while (path != NULL && text_has(texts, path, "^/(dev|tmp|proc|bin|usr/bin)(/|$)"));

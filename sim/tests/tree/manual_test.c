@@ -37,7 +37,7 @@ static unsigned run_page(struct workshop *workshop, const char *name)
     assert_non_null(page);
     const struct document script = document_script(page, name, path_in(workshop, "script"));
     workshop_must(workshop, "rm -r work && mkdir work; " AS_USER "sh ../script >../said.txt", 0);
-    rewind(page);
+    assert_int_equal(fseek(page, 0, SEEK_SET), 0);
     (void)document_check_shown(page, workshop_read(workshop, "said.txt"));
     (void)fclose(page);
     return script.commands;

@@ -107,7 +107,8 @@ static const char *
 add_jars(struct text_pool *pool, const struct options *options, struct buffer *words)
 {
     struct bytes given = bytes_of_text(options->classpath == NULL ? "" : options->classpath);
-    if (words_skip(&given, "@") && file_read_text(pool, options->classpath + 1, &given) != ERR_OK) {
+    if (words_skip(&given, "@") &&
+        file_read_text(pool, (const char *)given.data, &given) != ERR_OK) {
         return text_format(pool, "--classpath %s: the file cannot be read", options->classpath);
     }
     const char *const program[] = {PACKAGE "JobJars",
