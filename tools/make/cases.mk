@@ -24,9 +24,12 @@ TEST_STEPS += cases-test-debug
 CI_STEPS += cases-ci cases-runner
 CHECK_STEPS += cases-test cases-ci cases-runner
 
-cases-test cases-ci: cases-%: $(CASES_BUILT)
-	$(call run_cases,--tier $*)
-cases-ci: $(CASES_SHARED)
+cases-test: $(CASES_BUILT)
+	$(call run_cases,--tier test)
+
+# This is CI's longest step, and it often waits for a download.
+cases-ci: $(CASES_BUILT) $(CASES_SHARED)
+	$(call run_cases,--tier ci --processes $$(nproc))
 
 cases-test-debug: export SINKPROOF := build/debug/sinkproof
 cases-test-debug: build/debug/sinkproof shim java-host build/linters/pytest-installed

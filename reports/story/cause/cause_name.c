@@ -43,7 +43,7 @@ static enum hazard take_hazard(struct bytes *id)
 static unsigned take_circumstances(struct bytes *id)
 {
     const enum hazard hazard = take_hazard(id);
-    unsigned bits = hazard == HAZARD_NONE ? 0 : 1u << (CIRCUMSTANCE_COUNT + hazard);
+    unsigned bits = hazard == HAZARD_NONE ? 0 : 1u << (CIRCUMSTANCE_COUNT + (unsigned)hazard);
     for (unsigned i = CIRCUMSTANCE_COUNT; i-- > 0;) {
         bits |= take_ending(id, circumstances[i].ending) ? 1u << i : 0;
     }
