@@ -78,6 +78,7 @@ static bool is_private(int folder, const char *path, char real[PATH_MAX])
     char link[32];
     (void)snprintf(link, sizeof link, "/proc/self/fd/%d", file);
     const ssize_t size = readlink(link, real, PATH_MAX - 1);
+    /* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): readlink leaves the last byte */
     real[size < 0 ? 0 : size] = '\0';
     struct statvfs system;
     const bool is = settings.writable != NULL
