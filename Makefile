@@ -123,7 +123,7 @@ file_flags = $(if $(call iso_only,$2)$(filter sim/guest/%,$2),,-D_POSIX_C_SOURCE
 # the host's, which must come after their own. The linker warns of dlopen in a static program: its
 # --no-warnings would hide undefined symbols, too.
 foreign_options = -static -Lbuild/cross/$1/usr/lib/$2 -idirafter build/cross/$1/usr/include \
-    -idirafter build/cross/$1/usr/include/$2 -idirafter /usr/include
+    -idirafter build/cross/$1/usr/include/$2 -idirafter /usr/include -Wno-unused-command-line-argument
 
 # Runs clear and copy many small structs. Vector loads of fields that were just stored stall, and so
 # does x86's `rep stos`. Only gcc for x86-64 knows the options that avoid the latter.
