@@ -57,8 +57,7 @@ static const char *name_of(struct text_pool *pool, const char *const *words, siz
     const char *main_class = main_class_of(words, count);
     const char *word = main_class != NULL ? main_class : words[0];
     for (size_t i = count - 1; i > 0 && main_class == NULL; i--) {
-        if (has_ending(words[i], ".py .js .cjs .mjs .ts .cts .mts .java .jar .sh") ||
-            strcmp(words[i - 1], "-m") == 0) {
+        if (has_ending(words[i], ".py .js .cjs .mjs .jar .sh") || strcmp(words[i - 1], "-m") == 0) {
             word = words[i];
         }
     }

@@ -50,7 +50,10 @@ record MainMethod(String type, List<String> arguments) {
 
   void call(ClassLoader loader) throws ReflectiveOperationException {
     Class<?> owner = Class.forName(type, true, loader);
-    Method main = find(owner, String[].class).or(() -> find(owner)).orElseThrow();
+    Method main =
+        find(owner, String[].class)
+            .or(() -> find(owner))
+            .orElseThrow(() -> new NoSuchMethodException(type + ".main"));
     main.setAccessible(true);
     Object instance = null;
     if (!Modifier.isStatic(main.getModifiers())) {
