@@ -21,14 +21,15 @@ import org.objectweb.asm.MethodVisitor;
  * draws must still differ from each other.
  */
 public final class KafkaBackoff implements ClassFileTransformer {
-  private static final String BACKOFF = "kafka/common/utils/ExponentialBackoff";
+  // Later releases have it in a package below this one.
+  private static final String PACKAGE = "kafka/common/utils/";
   private static final String ORIGINAL = "java/util/concurrent/ThreadLocalRandom";
   private static final String SEEDED = "java/util/SplittableRandom";
 
   @Override
   public byte[] transform(
       ClassLoader loader, String name, Class<?> owner, ProtectionDomain domain, byte[] bytes) {
-    if (name == null || !name.endsWith(BACKOFF)) {
+    if (name == null || !name.endsWith("/ExponentialBackoff") || !name.contains(PACKAGE)) {
       return null;
     }
     ClassWriter writer = new ClassWriter(ClassWriter.COMPUTE_MAXS);
