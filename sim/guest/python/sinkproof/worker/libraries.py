@@ -22,8 +22,11 @@ _PRELOADED = {
     "aiokafka",
     "asyncio",
     "avro",
+    "boto3",
+    "botocore",
     "cloudevents",
     "confluent_kafka",
+    "dateutil",  # Its import reads the year, but only to choose the century of two-digit years.
     "fastapi",
     "fastavro",
     "flask",
