@@ -2,9 +2,11 @@
 
 #include "sim/os/interrupt.h"
 #include "sim/os/port_map.h"
+#include "sim/process/driver/log.h"
 #include "sim/process/driver/subprocess.h"
 #include "sim/worker/forks/requests.h"
 
+#include <stdio.h>
 #include <unistd.h>
 
 static bool goes_on(void *context)
@@ -77,6 +79,11 @@ static bool take_words(struct origins *origins)
         if (word == SHIM_REHEARSAL_HAS_NO_MAIN || word == SHIM_REHEARSAL_SHARES_OWN_CLASS ||
             word == SHIM_REHEARSAL_HAS_VIRTUAL_THREADS) {
             origins->refusal = (enum shim_rehearsal_word)word;
+            /* The next attempt empties the log. */
+            struct text_pool texts = {0};
+            const char *line = process_log_read(origins->log, &texts, 1);
+            (void)snprintf(origins->last_line, sizeof origins->last_line, "%s", line);
+            text_pool_fini(&texts);
         }
     }
     return has_exited;

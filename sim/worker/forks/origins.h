@@ -41,6 +41,7 @@ struct origins {
     struct spawn spawn;                            /* of the cold one, once it was started */
     struct fork_server servers[ORIGIN_KIND_COUNT]; /* zeroed if it does not run */
     enum shim_rehearsal_word refusal;              /* of the rehearsals */
+    char last_line[200];                           /* of the log at that refusal */
     const char *end_or_null;                       /* why they could not go on */
     int log; /* of the spawn that they share; 0 before the first */
     /* private */

@@ -88,7 +88,11 @@ static const char *why_it_ended(struct hosted *hosted, const struct origins *ori
     case SHIM_REHEARSAL_HAS_NO_MAIN:
         return "its command names neither a main class nor a jar";
     case SHIM_REHEARSAL_SHARES_OWN_CLASS:
-        return "a library loads one of its own classes, whose static fields would outlive a kill";
+        /* The JVM names them in its last line. */
+        return text_format(
+            &hosted->texts,
+            "a library loads one of its own classes, whose static fields would outlive a kill: %s",
+            words_printable(&hosted->texts, words_trim(bytes_of_text(origins->last_line))));
     case SHIM_REHEARSAL_HAS_VIRTUAL_THREADS:
         return "it uses virtual threads, whose scheduler would outlive a kill";
     case SHIM_REHEARSAL_SILENT:

@@ -39,6 +39,7 @@ import io.sinkproof.jvm.quirks.GaxWatchdog;
 import io.sinkproof.jvm.quirks.KafkaBackoff;
 import io.sinkproof.jvm.quirks.KafkaMetricTimer;
 import io.sinkproof.jvm.quirks.SpannerQuirks;
+import io.sinkproof.jvm.quirks.SpringQuirks;
 import io.sinkproof.jvm.quirks.TrustStoreQuirks;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
@@ -113,6 +114,7 @@ public final class Agent {
     }
     String stem = ClassArchive.prepare(jvm);
     jvm.addTransformer(new KafkaBackoff());
+    jvm.addTransformer(new SpringQuirks());
     WorkerCalls.install(jvm);
     patch(jvm);
     ForkServer.serveIfWanted(jvm, stem);

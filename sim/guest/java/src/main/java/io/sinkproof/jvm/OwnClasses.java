@@ -1,5 +1,6 @@
 package io.sinkproof.jvm;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sinkproof.jvm.coverage.MappedLines;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.security.CodeSigner;
 import java.security.CodeSource;
 import java.security.ProtectionDomain;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.Enumeration;
 import java.util.HashSet;
@@ -102,13 +102,23 @@ final class OwnClasses {
   }
 
   private void add(String name) throws IOException {
-    if (names.add(name.replace('/', '.'))) {
+    byte[] bytes;
+    try (InputStream in = ClassLoader.getSystemResourceAsStream(name + ENDING)) {
+      bytes = in.readAllBytes();
+    }
+    if (!isGeneratedRecord(bytes) && names.add(name.replace('/', '.'))) {
       Path file = folder.resolve(name + ENDING);
       Files.createDirectories(file.getParent());
-      try (InputStream bytes = ClassLoader.getSystemResourceAsStream(name + ENDING)) {
-        Files.copy(bytes, file);
-      }
+      Files.write(file, bytes);
     }
+  }
+
+  /**
+   * Avro loads its generated classes by name, through its own loader. Their static fields hold only
+   * the schema and its codecs, so they can be shared like a library's.
+   */
+  private static boolean isGeneratedRecord(byte[] bytes) {
+    return new String(bytes, ISO_8859_1).contains("Lorg/apache/avro/specific/AvroGenerated;");
   }
 
   /** It has the user's classes, and leaves all else to the class path. */
@@ -143,10 +153,13 @@ final class OwnClasses {
     }
   }
 
-  /** Whether a library has had one of the originals loaded. */
-  boolean areShared(Instrumentation jvm) {
-    return Arrays.stream(jvm.getInitiatedClasses(ClassLoader.getSystemClassLoader()))
-        .anyMatch(type -> names.contains(type.getName()));
+  /** Returns the names of the originals that a library has had loaded. */
+  List<String> shared(Instrumentation jvm) {
+    return Stream.<Class<?>>of(jvm.getInitiatedClasses(ClassLoader.getSystemClassLoader()))
+        .map(Class::getName)
+        .filter(names::contains)
+        .sorted()
+        .toList();
   }
 
   private static final class Lister implements ClassFileTransformer {

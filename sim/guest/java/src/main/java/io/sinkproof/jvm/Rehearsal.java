@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
 import java.lang.reflect.InvocationTargetException;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 
@@ -59,7 +60,9 @@ final class Rehearsal {
       thread.start();
       awaitEnd();
       state.restore();
-      if (classes.areShared(jvm)) {
+      List<String> shared = classes.shared(jvm);
+      if (!shared.isEmpty()) {
+        System.err.println("\n" + String.join(", ", shared));
         giveUp(SHARES_OWN_CLASS);
       }
     }
