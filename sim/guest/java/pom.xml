@@ -72,7 +72,7 @@
       <!-- For ModelHadoopFileSystem, which is loaded only if a user's class names it. -->
       <groupId>org.apache.hadoop</groupId>
       <artifactId>hadoop-client-api</artifactId>
-      <version>3.4.1</version>
+      <version>3.5.0</version>
       <scope>provided</scope>
       <exclusions>
         <exclusion>
