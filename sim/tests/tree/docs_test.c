@@ -24,10 +24,10 @@ static void the_reference_says_what_the_binary_lists(void **state)
     workshop_must(workshop, "cd \"$ROOT\" && tools/docs/reference \"$SINKPROOF\" --check", 0);
     workshop_must(workshop,
                   "mkdir docs && ln -s \"$ROOT/sim\" . &&"
-                  " sed '/^| `name_retention`/d' \"$ROOT/docs/reference.md\" >docs/reference.md &&"
+                  " sed '/^| `tombstone_ttl`/d' \"$ROOT/docs/reference.md\" >docs/reference.md &&"
                   " \"$ROOT/tools/docs/reference\" \"$SINKPROOF\" --check",
                   1);
-    workshop_says(workshop, "+| `name_retention` | exactly-once | 1 ms to 9 d | 1 h |");
+    workshop_says(workshop, "+| `tombstone_ttl` | 1 h to 9 d |");
 }
 
 TEST_MAIN(docs,
