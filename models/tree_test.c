@@ -7,9 +7,8 @@
 
 #define COUNT 200u
 
-static void searches_agree_with_an_array_after_any_changes(void **state)
+UNIT_TEST(searches_agree_with_an_array_after_any_changes)
 {
-    (void)state;
     uint8_t keys[COUNT];
     struct tree_node nodes[COUNT];
     bool present[COUNT] = {false};
@@ -31,5 +30,3 @@ static void searches_agree_with_an_array_after_any_changes(void **state)
         }
     }
 }
-
-TEST_MAIN(tree, TEST(searches_agree_with_an_array_after_any_changes))

@@ -60,9 +60,8 @@ static void render(void write(FILE *, const struct report_checklist *), char tex
     assert_int_equal(fclose(file), 0);
 }
 
-static void a_pass_counts_only_the_cells_that_met_their_failure(void **state)
+UNIT_TEST(a_pass_counts_only_the_cells_that_met_their_failure)
 {
-    (void)state;
     char text[4096];
     render(report_checklist_lines, text);
     assert_non_null(strstr(text, "1 call met 1 of 2 failures"));
@@ -76,15 +75,10 @@ static void a_pass_counts_only_the_cells_that_met_their_failure(void **state)
     assert_null(strstr(text, "writer <b>"));
 }
 
-static void names_stay_text_in_html(void **state)
+UNIT_TEST(names_stay_text_in_html)
 {
-    (void)state;
     char text[4096];
     render(report_checklist_html, text);
     assert_null(strstr(text, "<b>"));
     assert_non_null(strstr(text, "loss/&lt;b&gt;"));
 }
-
-TEST_MAIN(report_checklist,
-          TEST(a_pass_counts_only_the_cells_that_met_their_failure),
-          TEST(names_stay_text_in_html))

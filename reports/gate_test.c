@@ -128,9 +128,8 @@ static const char *text_report(const struct report_gate *gate)
 
 /* Goal: verdict, deciding rule, ratios and their parts stand on the line of a cell; a cell without a verdict
  * says why; every number of the model is named with its kind and source. */
-static void a_person_reads_verdict_rule_ratios_and_assumptions(void **state)
+UNIT_TEST(a_person_reads_verdict_rule_ratios_and_assumptions)
 {
-    (void)state;
     static const char *const lines[] = {
         "costs \"toy\": nothing real (digest 0x0000000000000012)\n",
         "  leg_ns                 2050000\n      MEASURED: a probe\n",
@@ -158,9 +157,8 @@ static void a_person_reads_verdict_rule_ratios_and_assumptions(void **state)
     }
 }
 
-static void a_refused_connector_has_no_cells(void **state)
+UNIT_TEST(a_refused_connector_has_no_cells)
 {
-    (void)state;
     struct sheet sheet;
     fill(&sheet);
     sheet.candidate.refused = "stage 1 says DECLINE";
@@ -169,9 +167,8 @@ static void a_refused_connector_has_no_cells(void **state)
     assert_null(strstr(said, "GENERAL"));
 }
 
-static void published_sets_alone_have_no_head(void **state)
+UNIT_TEST(published_sets_alone_have_no_head)
 {
-    (void)state;
     struct sheet sheet;
     fill(&sheet);
     sheet.gate.candidate_count = 0;
@@ -195,9 +192,8 @@ static const char *text_of(json_t *object, const char *key)
 }
 
 /* Goal: a program finds every figure under its own name, raw repetitions included. */
-static void a_program_reads_every_figure(void **state)
+UNIT_TEST(a_program_reads_every_figure)
 {
-    (void)state;
     struct sheet sheet;
     fill(&sheet);
     FILE *file = tmpfile();
@@ -231,9 +227,3 @@ static void a_program_reads_every_figure(void **state)
     assert_string_equal(text_of(published, "kind"), "MEASURED");
     json_decref(root);
 }
-
-TEST_MAIN(gate,
-          TEST(a_person_reads_verdict_rule_ratios_and_assumptions),
-          TEST(a_refused_connector_has_no_cells),
-          TEST(published_sets_alone_have_no_head),
-          TEST(a_program_reads_every_figure))

@@ -101,9 +101,8 @@ static const char *text_of(json_t *object, const char *key)
     return text;
 }
 
-static void an_exploration_has_exactly_its_fields(void **state)
+UNIT_TEST(an_exploration_has_exactly_its_fields)
 {
-    (void)state;
     const struct report_explored explored[] = {
         {.run = run, .deviations = 2, .levels = {1, 3, 5}, .distinct = 8},
         {.run = run, .is_states = true, .distinct = 8, .traces_or_null = "x.traces"},
@@ -128,9 +127,8 @@ static void an_exploration_has_exactly_its_fields(void **state)
     json_decref(root);
 }
 
-static void a_run_has_exactly_its_fields(void **state)
+UNIT_TEST(a_run_has_exactly_its_fields)
 {
-    (void)state;
     FILE *file = tmpfile();
     assert_non_null(file);
     assert_true(report_json_runs(file, &run, 1));
@@ -151,9 +149,8 @@ static void a_run_has_exactly_its_fields(void **state)
     json_decref(root);
 }
 
-static void a_claim_has_exactly_its_fields(void **state)
+UNIT_TEST(a_claim_has_exactly_its_fields)
 {
-    (void)state;
     const struct report_claim claims[] = {
         {.id = "A-1",
          .sink = "s",
@@ -222,9 +219,8 @@ static void a_claim_has_exactly_its_fields(void **state)
     json_decref(root);
 }
 
-static void a_mutant_and_a_metric_have_exactly_their_fields(void **state)
+UNIT_TEST(a_mutant_and_a_metric_have_exactly_their_fields)
 {
-    (void)state;
     const struct report_mutant mutant = {
         .name = "m-x-01",
         .target = "engine",
@@ -264,9 +260,8 @@ static void a_mutant_and_a_metric_have_exactly_their_fields(void **state)
     json_decref(root);
 }
 
-static void an_explanation_has_exactly_its_fields(void **state)
+UNIT_TEST(an_explanation_has_exactly_its_fields)
 {
-    (void)state;
     const struct report_choice choice = {
         .line = "a/writer0#1 = b (1/2)",
         .when = "at 1.000 s",
@@ -319,9 +314,8 @@ static void an_explanation_has_exactly_its_fields(void **state)
 
 /* Goal: a kept tape tells its verdicts then and now, and what was tried near it only where that was
  * done. */
-static void an_entry_has_exactly_its_fields(void **state)
+UNIT_TEST(an_entry_has_exactly_its_fields)
 {
-    (void)state;
     struct report_entry entries[] = {entry, entry};
     FILE *file = tmpfile();
     assert_non_null(file);
@@ -346,9 +340,8 @@ static void an_entry_has_exactly_its_fields(void **state)
     json_decref(root);
 }
 
-static void text_that_is_not_utf8_does_not_spoil_a_file(void **state)
+UNIT_TEST(text_that_is_not_utf8_does_not_spoil_a_file)
 {
-    (void)state;
     struct report_run odd = run;
     odd.scenario = "\xff\xfe";
     FILE *file = tmpfile();
@@ -357,9 +350,8 @@ static void text_that_is_not_utf8_does_not_spoil_a_file(void **state)
     json_decref(read_back(file));
 }
 
-static void a_stream_that_takes_nothing_is_told(void **state)
+UNIT_TEST(a_stream_that_takes_nothing_is_told)
 {
-    (void)state;
     FILE *file = fopen("/dev/full", "w");
     if (file == NULL) {
         skip();
@@ -368,13 +360,3 @@ static void a_stream_that_takes_nothing_is_told(void **state)
     assert_false(report_json_runs(file, &run, 1));
     (void)fclose(file);
 }
-
-TEST_MAIN(json,
-          TEST(an_exploration_has_exactly_its_fields),
-          TEST(a_run_has_exactly_its_fields),
-          TEST(a_claim_has_exactly_its_fields),
-          TEST(a_mutant_and_a_metric_have_exactly_their_fields),
-          TEST(an_explanation_has_exactly_its_fields),
-          TEST(an_entry_has_exactly_its_fields),
-          TEST(text_that_is_not_utf8_does_not_spoil_a_file),
-          TEST(a_stream_that_takes_nothing_is_told))

@@ -23,9 +23,8 @@ static void assert_says(const struct report_run *run, const char *part)
     free(text);
 }
 
-static void a_failing_sweep_is_this_file(void **state)
+UNIT_TEST(a_failing_sweep_is_this_file)
 {
-    (void)state;
     const struct report_run run = kit_failing();
     FILE *file = tmpfile();
     assert_non_null(file);
@@ -33,9 +32,8 @@ static void a_failing_sweep_is_this_file(void **state)
     kit_assert_golden(file, "failing.junit.xml");
 }
 
-static void a_case_stands_for_each_property_and_passes_where_nothing_is_wrong(void **state)
+UNIT_TEST(a_case_stands_for_each_property_and_passes_where_nothing_is_wrong)
 {
-    (void)state;
     const struct report_run run = kit_holding();
     assert_says(&run, "<testsuites name=\"sinkproof\" tests=\"3\" failures=\"0\" errors=\"0\">");
     assert_says(&run, "name=\"at-least-once (documented)\"/>");
@@ -43,9 +41,8 @@ static void a_case_stands_for_each_property_and_passes_where_nothing_is_wrong(vo
     assert_says(&run, "name=\"verdict (documented)\"/>");
 }
 
-static void what_was_asked_for_is_no_failure(void **state)
+UNIT_TEST(what_was_asked_for_is_no_failure)
 {
-    (void)state;
     struct report_run run = kit_failing();
     run.expected = REPORT_FAILS;
     run.as_expected = true;
@@ -54,9 +51,8 @@ static void what_was_asked_for_is_no_failure(void **state)
 
 /* Goal: broken by another oracle than the one that is asked for is a failure of that oracle and of the
  * verdict. */
-static void what_was_not_asked_for_is_one_also_where_a_failure_is_expected(void **state)
+UNIT_TEST(what_was_not_asked_for_is_one_also_where_a_failure_is_expected)
 {
-    (void)state;
     struct report_run run = kit_failing();
     run.expected = REPORT_FAILS;
     run.verdict = REPORT_INCONCLUSIVE;
@@ -64,9 +60,8 @@ static void what_was_not_asked_for_is_one_also_where_a_failure_is_expected(void 
     assert_says(&run, "tests=\"3\" failures=\"2\" errors=\"0\" skipped=\"0\"");
 }
 
-static void too_little_tried_fails_the_verdict_alone(void **state)
+UNIT_TEST(too_little_tried_fails_the_verdict_alone)
 {
-    (void)state;
     const struct report_run run = kit_inconclusive();
     assert_says(&run, "tests=\"3\" failures=\"1\" errors=\"0\" skipped=\"0\"");
     assert_says(&run,
@@ -74,17 +69,15 @@ static void too_little_tried_fails_the_verdict_alone(void **state)
                 "  missing: 12 counted runs of 40, wanted: 20\n");
 }
 
-static void a_limit_is_an_error(void **state)
+UNIT_TEST(a_limit_is_an_error)
 {
-    (void)state;
     const struct report_run run = kit_limited();
     assert_says(&run, "tests=\"3\" failures=\"0\" errors=\"1\" skipped=\"0\"");
     assert_says(&run, "a limit ended 2 runs: seed 3: events used up");
 }
 
-static void what_is_known_is_skipped(void **state)
+UNIT_TEST(what_is_known_is_skipped)
 {
-    (void)state;
     struct report_run run = kit_inconclusive();
     run.novelty = REPORT_NOVELTY_KNOWN;
     assert_says(&run, "tests=\"3\" failures=\"0\" errors=\"0\" skipped=\"1\"");
@@ -94,9 +87,8 @@ static void what_is_known_is_skipped(void **state)
     assert_says(&run, "tests=\"4\" failures=\"0\" errors=\"0\" skipped=\"1\"");
 }
 
-static void a_claim_is_a_case(void **state)
+UNIT_TEST(a_claim_is_a_case)
 {
-    (void)state;
     const struct report_claim claims[] = {
         {.id = "A-1",
          .sink = "s",
@@ -136,9 +128,8 @@ static void a_claim_is_a_case(void **state)
     free(text);
 }
 
-static void a_stream_that_takes_nothing_is_told(void **state)
+UNIT_TEST(a_stream_that_takes_nothing_is_told)
 {
-    (void)state;
     const struct report_run run = kit_failing();
     FILE *file = fopen("/dev/full", "w");
     if (file == NULL) {
@@ -148,14 +139,3 @@ static void a_stream_that_takes_nothing_is_told(void **state)
     assert_false(report_junit_runs(file, &run, 1));
     (void)fclose(file);
 }
-
-TEST_MAIN(junit,
-          TEST(a_failing_sweep_is_this_file),
-          TEST(a_case_stands_for_each_property_and_passes_where_nothing_is_wrong),
-          TEST(what_was_asked_for_is_no_failure),
-          TEST(what_was_not_asked_for_is_one_also_where_a_failure_is_expected),
-          TEST(too_little_tried_fails_the_verdict_alone),
-          TEST(a_limit_is_an_error),
-          TEST(what_is_known_is_skipped),
-          TEST(a_claim_is_a_case),
-          TEST(a_stream_that_takes_nothing_is_told))

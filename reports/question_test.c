@@ -15,9 +15,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void every_format_has_the_id_and_the_rows(void **state)
+UNIT_TEST(every_format_has_the_id_and_the_rows)
 {
-    (void)state;
     struct text_pool texts = {0};
     const struct report_scope scope = {.guarantee = "at-least-once"};
     struct report_run run = {.scenario = "check/worker",
@@ -62,9 +61,8 @@ static void every_format_has_the_id_and_the_rows(void **state)
     text_pool_fini(&texts);
 }
 
-static void different_names_get_different_ids(void **state)
+UNIT_TEST(different_names_get_different_ids)
 {
-    (void)state;
     struct text_pool texts = {0};
     assert_string_not_equal(question_id(&texts, "changes/\xc3\xa4"),
                             question_id(&texts, "changes/\xc3\xb6"));
@@ -74,7 +72,3 @@ static void different_names_get_different_ids(void **state)
     assert_string_equal(question_id(&texts, id), id);
     text_pool_fini(&texts);
 }
-
-TEST_MAIN(question,
-          TEST(every_format_has_the_id_and_the_rows),
-          TEST(different_names_get_different_ids))

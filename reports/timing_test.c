@@ -91,9 +91,8 @@ static char *written(bool as_json)
     return kit_read(file);
 }
 
-static void points_stand_below_each_other_and_the_worst_comes_first(void **state)
+UNIT_TEST(points_stand_below_each_other_and_the_worst_comes_first)
 {
-    (void)state;
     char *text = written(false);
     assert_string_equal(
         text,
@@ -121,9 +120,8 @@ static void points_stand_below_each_other_and_the_worst_comes_first(void **state
 }
 
 /* Goal: nothing is lost in the file: margins keep their sign and their last nanosecond. */
-static void the_file_holds_margins_and_tapes(void **state)
+UNIT_TEST(the_file_holds_margins_and_tapes)
 {
-    (void)state;
     char *text = written(true);
     static const char *const parts[] = {
         "\"schema\": 1",
@@ -143,7 +141,3 @@ static void the_file_holds_margins_and_tapes(void **state)
     assert_null(strstr(text, "18446744073709551615"));
     free(text);
 }
-
-TEST_MAIN(timing_report,
-          TEST(points_stand_below_each_other_and_the_worst_comes_first),
-          TEST(the_file_holds_margins_and_tapes))

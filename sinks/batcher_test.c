@@ -131,9 +131,8 @@ static void assert_sent(const struct host *host, const char *expected)
     assert_bytes_equal(byte_writer_view(&sent), bytes_of_text(expected));
 }
 
-static void a_batch_leaves_when_full_or_late_or_at_a_barrier(void **state)
+UNIT_TEST(a_batch_leaves_when_full_or_late_or_at_a_barrier)
 {
-    (void)state;
     struct host host = {0};
     start(&host, (struct batch_load){.count = 2, .bytes = 8}, (struct batch_load){0});
     host_record(&host, 1, "", "a");
@@ -154,9 +153,8 @@ static void a_batch_leaves_when_full_or_late_or_at_a_barrier(void **state)
     host_fini(&host);
 }
 
-static void a_key_stays_blocked_through_isolation(void **state)
+UNIT_TEST(a_key_stays_blocked_through_isolation)
 {
-    (void)state;
     struct host host = {0};
     start(&host, (struct batch_load){0}, (struct batch_load){.count = 3});
     host_record(&host, 1, "x", "a");
@@ -172,9 +170,8 @@ static void a_key_stays_blocked_through_isolation(void **state)
     host_fini(&host);
 }
 
-static void retries_end_with_the_attempts_or_the_total_timeout(void **state)
+UNIT_TEST(retries_end_with_the_attempts_or_the_total_timeout)
 {
-    (void)state;
     for (uint32_t slow = 0; slow < 2; slow++) {
         struct host host = {0};
         start(&host, (struct batch_load){.count = 1}, (struct batch_load){0});
@@ -193,9 +190,8 @@ static void retries_end_with_the_attempts_or_the_total_timeout(void **state)
     }
 }
 
-static void a_barrier_waits_for_every_rejection_and_the_policy_flush(void **state)
+UNIT_TEST(a_barrier_waits_for_every_rejection_and_the_policy_flush)
 {
-    (void)state;
     struct host host = {0};
     start(&host, (struct batch_load){0}, (struct batch_load){0});
     for (uint64_t token = 1; token <= 500; token++) {
@@ -215,9 +211,8 @@ static void a_barrier_waits_for_every_rejection_and_the_policy_flush(void **stat
     host_fini(&host);
 }
 
-static void close_cancels_more_calls_than_one_step_holds(void **state)
+UNIT_TEST(close_cancels_more_calls_than_one_step_holds)
 {
-    (void)state;
     struct host host = {0};
     start(&host, (struct batch_load){.count = 1}, (struct batch_load){0});
     for (uint64_t token = 1; token <= 700; token++) {
@@ -231,9 +226,8 @@ static void close_cancels_more_calls_than_one_step_holds(void **state)
     host_fini(&host);
 }
 
-static void any_failed_allocation_fails_the_job_without_a_leak(void **state)
+UNIT_TEST(any_failed_allocation_fails_the_job_without_a_leak)
 {
-    (void)state;
     for (uint64_t nth = 1; nth <= 14; nth++) {
         struct host host = {0};
         start(&host, (struct batch_load){.count = 2}, (struct batch_load){0});
@@ -246,11 +240,3 @@ static void any_failed_allocation_fails_the_job_without_a_leak(void **state)
         host_fini(&host);
     }
 }
-
-TEST_MAIN(batcher,
-          TEST(a_batch_leaves_when_full_or_late_or_at_a_barrier),
-          TEST(a_key_stays_blocked_through_isolation),
-          TEST(retries_end_with_the_attempts_or_the_total_timeout),
-          TEST(a_barrier_waits_for_every_rejection_and_the_policy_flush),
-          TEST(close_cancels_more_calls_than_one_step_holds),
-          TEST(any_failed_allocation_fails_the_job_without_a_leak))

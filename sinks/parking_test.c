@@ -40,9 +40,8 @@ static void arm(struct parking *parking, struct clock *clock)
     clock->sets++;
 }
 
-static void every_slot_goes_within_its_window(void **state)
+UNIT_TEST(every_slot_goes_within_its_window)
 {
-    (void)state;
     for (uint64_t seed = 0; seed < 50; seed++) {
         struct test_memory memory = {0};
         const struct allocator allocator = test_allocator(&memory);
@@ -86,9 +85,8 @@ static void every_slot_goes_within_its_window(void **state)
     }
 }
 
-static void the_timer_is_set_again_only_for_one_that_closes_earlier(void **state)
+UNIT_TEST(the_timer_is_set_again_only_for_one_that_closes_earlier)
 {
-    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct parking_slot slots[3] = {{0}};
@@ -125,9 +123,8 @@ static void the_timer_is_set_again_only_for_one_that_closes_earlier(void **state
     parking_fini(&parking);
 }
 
-static void the_allocators_limit_leaves_the_rest_usable(void **state)
+UNIT_TEST(the_allocators_limit_leaves_the_rest_usable)
 {
-    (void)state;
     struct test_memory memory = {.fail_at = 2};
     const struct allocator allocator = test_allocator(&memory);
     struct parking_slot slots[17] = {{0}};
@@ -148,8 +145,3 @@ static void the_allocators_limit_leaves_the_rest_usable(void **state)
     assert_true(parking_digest(&parking) != digest);
     parking_fini(&parking);
 }
-
-TEST_MAIN(parking,
-          TEST(every_slot_goes_within_its_window),
-          TEST(the_timer_is_set_again_only_for_one_that_closes_earlier),
-          TEST(the_allocators_limit_leaves_the_rest_usable))

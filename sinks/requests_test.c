@@ -9,9 +9,8 @@
 
 #define COUNT 300
 
-static void numbers_start_at_one_and_never_come_again(void **state)
+UNIT_TEST(numbers_start_at_one_and_never_come_again)
 {
-    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct requests requests;
@@ -32,9 +31,8 @@ static void numbers_start_at_one_and_never_come_again(void **state)
     assert_int_equal(memory.live, 0);
 }
 
-static void random_operations_agree_with_an_array(void **state)
+UNIT_TEST(random_operations_agree_with_an_array)
 {
-    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     static struct request items[COUNT];
@@ -66,9 +64,8 @@ static void random_operations_agree_with_an_array(void **state)
     assert_int_equal(memory.live, 0);
 }
 
-static void the_allocators_limit_leaves_the_rest_usable(void **state)
+UNIT_TEST(the_allocators_limit_leaves_the_rest_usable)
 {
-    (void)state;
     struct test_memory memory = {.fail_at = 2};
     const struct allocator allocator = test_allocator(&memory);
     struct request items[9] = {0};
@@ -84,8 +81,3 @@ static void the_allocators_limit_leaves_the_rest_usable(void **state)
     }
     requests_fini(&requests);
 }
-
-TEST_MAIN(requests,
-          TEST(numbers_start_at_one_and_never_come_again),
-          TEST(random_operations_agree_with_an_array),
-          TEST(the_allocators_limit_leaves_the_rest_usable))

@@ -17,9 +17,8 @@ static struct testkit *two_tables(void)
     return kit;
 }
 
-static void bqw_26_default_streams_share_a_connection_and_are_named_then(void **state)
+TEST_CLAUSES("BQW-26", bqw_26_default_streams_share_a_connection_and_are_named_then)
 {
-    (void)state;
     struct testkit *kit = two_tables();
     assert_int_equal(append(kit, "", NO_OFFSET, "b"), PORT_OK);
     assert_int_equal(append(kit, OTHER, NO_OFFSET, "c"), PORT_OK);
@@ -31,9 +30,8 @@ static void bqw_26_default_streams_share_a_connection_and_are_named_then(void **
     testkit_close(kit);
 }
 
-static void bqw_26_an_explicit_stream_shares_none(void **state)
+UNIT_TEST(bqw_26_an_explicit_stream_shares_none)
 {
-    (void)state;
     struct testkit *kit = two_tables();
     assert_int_equal(create(kit, TABLE, BIGQUERY_COMMITTED), PORT_OK);
     assert_int_equal(append(kit, S2, 0, "b"), PORT_INVALID_ARGUMENT);
@@ -68,17 +66,15 @@ append_without_schema(struct testkit *kit, uint64_t connection, const char *stre
         kit, connection, PORT_STREAM_SEND, &bigquery_append_rows_method, &request);
 }
 
-static void bqw_26_another_table_needs_its_own_schema(void **state)
+UNIT_TEST(bqw_26_another_table_needs_its_own_schema)
 {
-    (void)state;
     struct testkit *kit = two_tables();
     assert_int_equal(append_without_schema(kit, CONNECTION, OTHER), PORT_INVALID_ARGUMENT);
     testkit_close(kit);
 }
 
-static void bqw_18_a_refused_request_still_names_stream_and_schema(void **state)
+TEST_CLAUSES("BQW-18", bqw_18_a_refused_request_still_names_stream_and_schema)
 {
-    (void)state;
     struct testkit *kit = two_tables();
     see_refused(kit, 2, DEFAULT);
     assert_int_equal(visible(kit), 1);
@@ -90,9 +86,8 @@ static void bqw_18_a_refused_request_still_names_stream_and_schema(void **state)
     testkit_close(kit);
 }
 
-static void bqw_19_an_oversized_request_still_names_stream_and_schema(void **state)
+UNIT_TEST(bqw_19_an_oversized_request_still_names_stream_and_schema)
 {
-    (void)state;
     struct testkit *kit = start_with(PROFILE_DOCUMENTED, "append_bytes_max", 40);
     assert_int_equal(append(kit, DEFAULT, NO_OFFSET, "a"), PORT_INVALID_ARGUMENT);
     assert_int_equal(append_without_schema(kit, CONNECTION, ""), PORT_OK);
@@ -100,9 +95,8 @@ static void bqw_19_an_oversized_request_still_names_stream_and_schema(void **sta
     testkit_close(kit);
 }
 
-static void bqw_33_the_observed_profile_refuses_without_a_draw(void **state)
+UNIT_TEST(bqw_33_the_observed_profile_refuses_without_a_draw)
 {
-    (void)state;
     struct testkit *kit = start_with(PROFILE_OBSERVED, "flush_finalized", 0);
     assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
     assert_int_equal(append(kit, S1, 0, "a"), PORT_OK);
@@ -112,9 +106,8 @@ static void bqw_33_the_observed_profile_refuses_without_a_draw(void **state)
     testkit_close(kit);
 }
 
-static void bqw_49_an_hour_has_so_many_streams(void **state)
+TEST_CLAUSES("BQW-49", bqw_49_an_hour_has_so_many_streams)
 {
-    (void)state;
     struct testkit *kit = start_with(PROFILE_DOCUMENTED, "streams_per_hour", 1);
     assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
     assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_RESOURCE_EXHAUSTED);
@@ -123,9 +116,8 @@ static void bqw_49_an_hour_has_so_many_streams(void **state)
     testkit_close(kit);
 }
 
-static void bqw_50_a_connection_too_many_is_ended(void **state)
+TEST_CLAUSES("BQW-50", bqw_50_a_connection_too_many_is_ended)
 {
-    (void)state;
     struct testkit *kit = start_with(PROFILE_DOCUMENTED, "connections_max", 1);
     assert_int_equal(append(kit, DEFAULT, NO_OFFSET, "a"), PORT_OK);
     assert_int_equal(append_on(kit, 2, PORT_STREAM_SEND, DEFAULT, NO_OFFSET, "b"),
@@ -136,13 +128,3 @@ static void bqw_50_a_connection_too_many_is_ended(void **state)
     assert_int_equal(visible(kit), 2);
     testkit_close(kit);
 }
-
-TEST_MAIN(connections,
-          TEST_CLAUSES("BQW-26", bqw_26_default_streams_share_a_connection_and_are_named_then),
-          TEST(bqw_26_an_explicit_stream_shares_none),
-          TEST(bqw_26_another_table_needs_its_own_schema),
-          TEST_CLAUSES("BQW-18", bqw_18_a_refused_request_still_names_stream_and_schema),
-          TEST(bqw_19_an_oversized_request_still_names_stream_and_schema),
-          TEST(bqw_33_the_observed_profile_refuses_without_a_draw),
-          TEST_CLAUSES("BQW-49", bqw_49_an_hour_has_so_many_streams),
-          TEST_CLAUSES("BQW-50", bqw_50_a_connection_too_many_is_ended))

@@ -10,9 +10,8 @@
 
 #define INSERT "INSERT t (id) VALUES ('a')"
 
-static void the_twenty_sixth_statement_in_ten_seconds_may_fail(void **state)
+TEST_CLAUSES("BQD-09", the_twenty_sixth_statement_in_ten_seconds_may_fail)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     (void)testkit_pin(kit, "bigquery.dml_rate", "rate_limit_exceeded");
@@ -27,9 +26,8 @@ static void the_twenty_sixth_statement_in_ten_seconds_may_fail(void **state)
     jobs_close(&jobs);
 }
 
-static void only_truncation_may_fail_after_an_append(void **state)
+TEST_CLAUSES("BQD-10", only_truncation_may_fail_after_an_append)
 {
-    (void)state;
     struct jobs_kit jobs;
     jobs_open(&jobs, PROFILE_ADVERSARY);
     struct testkit *kit = jobs.kit;
@@ -45,7 +43,3 @@ static void only_truncation_may_fail_after_an_append(void **state)
     assert_int_equal(jobs_count(&jobs, "t"), 0);
     jobs_close(&jobs);
 }
-
-TEST_MAIN(bigquery_dml_limits,
-          TEST_CLAUSES("BQD-09", the_twenty_sixth_statement_in_ten_seconds_may_fail),
-          TEST_CLAUSES("BQD-10", only_truncation_may_fail_after_an_append))

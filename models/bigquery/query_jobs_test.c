@@ -48,9 +48,8 @@ create(struct testkit *kit, const char *name, const char *unit, const char *fiel
                         &(struct bigquery_insert_table_request){.table = &table});
 }
 
-static void a_merged_row_is_journalled_under_one_resource(void **state)
+UNIT_TEST(a_merged_row_is_journalled_under_one_resource)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit, UPSERT ";" UPSERT "; DELETE t WHERE TRUE;");
@@ -63,9 +62,8 @@ static void a_merged_row_is_journalled_under_one_resource(void **state)
     jobs_close(&jobs);
 }
 
-static void merges_that_overlap_both_insert_a_key(void **state)
+UNIT_TEST(merges_that_overlap_both_insert_a_key)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_start(&jobs, "1", UPSERT);
@@ -75,9 +73,8 @@ static void merges_that_overlap_both_insert_a_key(void **state)
     jobs_close(&jobs);
 }
 
-static void a_statement_that_conflicts_runs_again_or_fails(void **state)
+TEST_CLAUSES("BQD-04", a_statement_that_conflicts_runs_again_or_fails)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit, UPSERT ";");
@@ -94,9 +91,8 @@ static void a_statement_that_conflicts_runs_again_or_fails(void **state)
     jobs_close(&jobs);
 }
 
-static void statements_on_different_partitions_do_not_conflict(void **state)
+UNIT_TEST(statements_on_different_partitions_do_not_conflict)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     (void)testkit_pin(kit, "bigquery.dml_conflict", "fails");
@@ -109,9 +105,8 @@ static void statements_on_different_partitions_do_not_conflict(void **state)
     jobs_close(&jobs);
 }
 
-static void two_statements_run_and_twenty_wait(void **state)
+TEST_CLAUSES("BQD-03", two_statements_run_and_twenty_wait)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit, UPSERT ";");
@@ -129,9 +124,8 @@ static void two_statements_run_and_twenty_wait(void **state)
     jobs_close(&jobs);
 }
 
-static void a_repeated_request_id_waits_for_the_first_job(void **state)
+TEST_CLAUSES("BQJ-22 BQD-06", a_repeated_request_id_waits_for_the_first_job)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     const struct bigquery_query_request request = {
@@ -150,9 +144,8 @@ static void a_repeated_request_id_waits_for_the_first_job(void **state)
     jobs_close(&jobs);
 }
 
-static void only_queries_see_the_streaming_buffer(void **state)
+TEST_CLAUSES("BQI-08 BQW-52", only_queries_see_the_streaming_buffer)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit, "INSERT t (id) VALUES ('a');");
@@ -168,9 +161,8 @@ static void only_queries_see_the_streaming_buffer(void **state)
     jobs_close(&jobs);
 }
 
-static void streaming_learns_late_of_a_table_and_its_columns(void **state)
+TEST_CLAUSES("BQI-09 BQI-10", streaming_learns_late_of_a_table_and_its_columns)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     (void)testkit_pin(kit, "bigquery.insert_route", "not_found_yet");
@@ -192,9 +184,8 @@ static void streaming_learns_late_of_a_table_and_its_columns(void **state)
     jobs_close(&jobs);
 }
 
-static void rows_that_follow_a_truncation_may_be_dropped(void **state)
+TEST_CLAUSES("BQI-11", rows_that_follow_a_truncation_may_be_dropped)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     (void)testkit_pin(kit, "bigquery.insert_route", "into_the_old_table");
@@ -207,9 +198,8 @@ static void rows_that_follow_a_truncation_may_be_dropped(void **state)
     jobs_close(&jobs);
 }
 
-static void auto_is_the_time_of_the_insert(void **state)
+TEST_CLAUSES("BQI-12", auto_is_the_time_of_the_insert)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit, "CREATE TABLE u (id STRING, stored TIMESTAMP);");
@@ -220,9 +210,8 @@ static void auto_is_the_time_of_the_insert(void **state)
     jobs_close(&jobs);
 }
 
-static void partitioning_and_decorators_must_fit(void **state)
+TEST_CLAUSES("BQP-01 BQP-02 BQP-03", partitioning_and_decorators_must_fit)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     static const char *const wrong[] = {"u$20251130",
@@ -249,9 +238,8 @@ static void partitioning_and_decorators_must_fit(void **state)
     jobs_close(&jobs);
 }
 
-static void overwriting_a_partition_keeps_the_others_and_the_buffer(void **state)
+TEST_CLAUSES("BQP-04", overwriting_a_partition_keeps_the_others_and_the_buffer)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit,
@@ -263,9 +251,8 @@ static void overwriting_a_partition_keeps_the_others_and_the_buffer(void **state
     jobs_close(&jobs);
 }
 
-static void only_a_dataset_in_us_is_found_without_the_routing_header(void **state)
+TEST_CLAUSES("BQW-27", only_a_dataset_in_us_is_found_without_the_routing_header)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     struct bigquery_append_rows_request append = {.write_stream =
@@ -286,18 +273,3 @@ static void only_a_dataset_in_us_is_found_without_the_routing_header(void **stat
                      PORT_INVALID_ARGUMENT);
     jobs_close(&jobs);
 }
-
-TEST_MAIN(bigquery_query_jobs,
-          TEST(a_merged_row_is_journalled_under_one_resource),
-          TEST(merges_that_overlap_both_insert_a_key),
-          TEST_CLAUSES("BQD-04", a_statement_that_conflicts_runs_again_or_fails),
-          TEST(statements_on_different_partitions_do_not_conflict),
-          TEST_CLAUSES("BQD-03", two_statements_run_and_twenty_wait),
-          TEST_CLAUSES("BQJ-22 BQD-06", a_repeated_request_id_waits_for_the_first_job),
-          TEST_CLAUSES("BQI-08 BQW-52", only_queries_see_the_streaming_buffer),
-          TEST_CLAUSES("BQI-09 BQI-10", streaming_learns_late_of_a_table_and_its_columns),
-          TEST_CLAUSES("BQI-11", rows_that_follow_a_truncation_may_be_dropped),
-          TEST_CLAUSES("BQI-12", auto_is_the_time_of_the_insert),
-          TEST_CLAUSES("BQP-01 BQP-02 BQP-03", partitioning_and_decorators_must_fit),
-          TEST_CLAUSES("BQP-04", overwriting_a_partition_keeps_the_others_and_the_buffer),
-          TEST_CLAUSES("BQW-27", only_a_dataset_in_us_is_found_without_the_routing_header))

@@ -5,10 +5,9 @@
 #include "models/cloudtasks/cloudtasks_testkit.h"
 
 /* Goal: CreateTask does not make queues. Method: create where no queue is, then look for one. */
-static void ct_01_create_without_a_queue_is_not_found(void **state)
+TEST_CLAUSES("CT-01", ct_01_create_without_a_queue_is_not_found)
 {
     struct testkit *kit = start_with("queue_state", START_MISSING);
-    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_NOT_FOUND);
     assert_int_equal(testkit_last(kit, WORLD_REFUSED)->code, PORT_NOT_FOUND);
     assert_int_equal(testkit_last(kit, WORLD_REFUSED)->request, 1);
@@ -20,10 +19,9 @@ static void ct_01_create_without_a_queue_is_not_found(void **state)
 }
 
 /* Goal: a queue missing by a fault comes back with the heal. Method: pin the fault, heal. */
-static void ct_01_a_missing_queue_is_there_after_the_heal(void **state)
+TEST_CLAUSES("CT-01", ct_01_a_missing_queue_is_there_after_the_heal)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
-    (void)state;
     testkit_option(kit, "admin_missing", 1);
     (void)testkit_pin(kit, "cloudtasks.admin", "missing_until_heal");
     testkit_init(kit);
@@ -37,10 +35,9 @@ static void ct_01_a_missing_queue_is_there_after_the_heal(void **state)
 
 /* Goal: T7, a shortened ttl shortens the protection of what is removed later. Method: the fault
  * after the first creation. */
-static void t7_a_shortened_ttl_takes_protection_away(void **state)
+TEST_CLAUSES("T7", t7_a_shortened_ttl_takes_protection_away)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
-    (void)state;
     testkit_option(kit, "tombstone_reading", 1 + TOMBSTONE_FIXED_TTL);
     testkit_option(kit, "tombstone_ttl", DAYS(9));
     testkit_option(kit, "admin_shorten_ttl", 1);
@@ -58,7 +55,7 @@ static void t7_a_shortened_ttl_takes_protection_away(void **state)
 }
 
 /* Goal: T8, pauses from outside end by themselves or with the heal. Method: pin each. */
-static void t8_a_pause_from_outside_ends(void **state)
+TEST_CLAUSES("T8 CT-10", t8_a_pause_from_outside_ends)
 {
     static const struct {
         const char *outcome;
@@ -68,7 +65,6 @@ static void t8_a_pause_from_outside_ends(void **state)
         {"pause_at_start_until_heal", false},
         {"pause_after_first_until_heal", false},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
         testkit_option(kit, "admin_pause", 1);
@@ -92,10 +88,9 @@ static void t8_a_pause_from_outside_ends(void **state)
 
 /* Goal: heal before the end of a brief pause ends it, once. Method: heal, pause by the job, and
  * pass the instant at which the brief pause would have ended. */
-static void t8_a_heal_leaves_the_jobs_own_pause_alone(void **state)
+TEST_CLAUSES("T8", t8_a_heal_leaves_the_jobs_own_pause_alone)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
-    (void)state;
     testkit_option(kit, "admin_pause", 1);
     (void)testkit_pin(kit, "cloudtasks.admin", "pause_at_start_brief");
     testkit_init(kit);
@@ -109,10 +104,9 @@ static void t8_a_heal_leaves_the_jobs_own_pause_alone(void **state)
 }
 
 /* Goal: a waking queue is NOT_FOUND and dispatches nothing, then is as before. Method: pin it. */
-static void ct_11_a_waking_queue_is_not_found_for_a_while(void **state)
+TEST_CLAUSES("CT-11", ct_11_a_waking_queue_is_not_found_for_a_while)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
-    (void)state;
     testkit_option(kit, "admin_missing", 1);
     testkit_option(kit, "admin_length", MINUTES(3));
     (void)testkit_pin(kit, "cloudtasks.admin", "waking_at_start");
@@ -131,10 +125,9 @@ static void ct_11_a_waking_queue_is_not_found_for_a_while(void **state)
 
 /* Goal: T9, waking ends with the heal, and single calls may meet it. Method: heal; the fate
  * menu. */
-static void t9_waking_ends_with_the_heal(void **state)
+TEST_CLAUSES("T9 CT-11", t9_waking_ends_with_the_heal)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
-    (void)state;
     testkit_option(kit, "admin_missing", 1);
     (void)testkit_pin(kit, "cloudtasks.admin", "waking_at_start");
     testkit_init(kit);
@@ -147,11 +140,10 @@ static void t9_waking_ends_with_the_heal(void **state)
 
 /* Goal: a purge deletes what was there before, and nothing later. Method: a task before, one
  * after; a purge that takes its minute. */
-static void ct_20_a_purge_takes_the_tasks_before_it(void **state)
+TEST_CLAUSES("CT-20", ct_20_a_purge_takes_the_tasks_before_it)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.purge", "in_a_minute");
-    (void)state;
     testkit_init(kit);
     assert_int_equal(pause_queue(kit), PORT_OK);
     assert_int_equal(purge_queue(kit), PORT_OK);
@@ -176,10 +168,9 @@ static void ct_20_a_purge_takes_the_tasks_before_it(void **state)
 
 /* Goal: a task may still be dispatched while the purge is under way. Method: it is, then is not
  * purged a second time. */
-static void ct_20_tasks_may_be_dispatched_during_a_purge(void **state)
+TEST_CLAUSES("CT-20", ct_20_tasks_may_be_dispatched_during_a_purge)
 {
     struct testkit *kit = start_pinned("cloudtasks.purge", "in_a_minute");
-    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     assert_int_equal(purge_queue(kit), PORT_OK);
     testkit_run_for(kit, MINUTES(2));
@@ -191,7 +182,7 @@ static void ct_20_tasks_may_be_dispatched_during_a_purge(void **state)
 
 /* Goal: T7 and an open point: purged names are remembered, but not for the adversary. Method:
  * create again under each. */
-static void t7_a_purge_may_forget_names_for_the_adversary(void **state)
+TEST_CLAUSES("T7 CT-20", t7_a_purge_may_forget_names_for_the_adversary)
 {
     static const struct {
         enum profile profile;
@@ -204,7 +195,6 @@ static void t7_a_purge_may_forget_names_for_the_adversary(void **state)
         {PROFILE_ADVERSARY, TOMBSTONES_KEPT, PORT_ALREADY_EXISTS},
         {PROFILE_DOCUMENTED, TOMBSTONES_LOST, PORT_OK},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct testkit *kit = open_kit(cases[i].profile);
         testkit_option(kit, "purge_tombstones", cases[i].option);
@@ -222,10 +212,9 @@ static void t7_a_purge_may_forget_names_for_the_adversary(void **state)
 }
 
 /* Goal: DeleteQueue drops the tasks and takes the queue away. Method: look for both. */
-static void ct_21_delete_queue_drops_all_tasks(void **state)
+TEST_CLAUSES("CT-21", ct_21_delete_queue_drops_all_tasks)
 {
     struct testkit *kit = start();
-    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     assert_int_equal(pause_queue(kit), PORT_OK);
     testkit_run_for(kit, SECONDS(1));
@@ -254,11 +243,10 @@ static enum port_code create_queue_named(struct testkit *kit, const char *parent
 
 /* Goal: queues are made where they are asked for, as many as are, and nowhere else. Method: good
  * and bad names, more than the first table holds. */
-static void ct_02_queues_are_made_by_name(void **state)
+TEST_CLAUSES("CT-02", ct_02_queues_are_made_by_name)
 {
     static const char *const names[] = {"a", "b", "c", "d", "e", "f", "g", "h", "i", "j"};
     struct testkit *kit = start();
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
         uint8_t name[64] = {0};
         struct byte_writer writer;
@@ -279,10 +267,9 @@ static void ct_02_queues_are_made_by_name(void **state)
 
 /* Goal: a queue that is deleted during a brief pause does not come back to life with its end.
  * Method: delete it, and pass that instant. */
-static void t8_a_pause_ends_with_its_queue(void **state)
+TEST_CLAUSES("T8", t8_a_pause_ends_with_its_queue)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
-    (void)state;
     testkit_option(kit, "admin_pause", 1);
     (void)testkit_pin(kit, "cloudtasks.admin", "pause_at_start_brief");
     testkit_init(kit);
@@ -295,10 +282,9 @@ static void t8_a_pause_ends_with_its_queue(void **state)
 }
 
 /* Goal: the two readings of the name's rest. Method: CreateQueue before and after each window. */
-static void ct_21_a_deleted_queues_name_rests(void **state)
+TEST_CLAUSES("CT-21", ct_21_a_deleted_queues_name_rests)
 {
     struct testkit *kit = start_with("queue_reuse_reading", 1 + QUEUE_REUSE_REFUSE_7D);
-    (void)state;
     assert_int_equal(create_queue(kit), PORT_ALREADY_EXISTS);
     assert_int_equal(delete_queue(kit), PORT_OK);
     testkit_run_for(kit, DAYS(7) - 1);
@@ -323,11 +309,10 @@ static void ct_21_a_deleted_queues_name_rests(void **state)
 }
 
 /* Goal: by default the run draws one of the readings, once. Method: pin the second. */
-static void ct_21_the_reading_is_drawn_once(void **state)
+TEST_CLAUSES("CT-21", ct_21_the_reading_is_drawn_once)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.reading.queue_reuse", "ghost_3d");
-    (void)state;
     testkit_init(kit);
     assert_int_equal(delete_queue(kit), PORT_OK);
     assert_int_equal(pin->draws, 0);
@@ -339,7 +324,7 @@ static void ct_21_the_reading_is_drawn_once(void **state)
 
 /* Goal: an open point: names outlive the queue, but not for the adversary. Method: re-create the
  * queue while a fixed window of nine days still runs. */
-static void ct_21_names_outlive_their_queue_but_not_for_the_adversary(void **state)
+TEST_CLAUSES("CT-21", ct_21_names_outlive_their_queue_but_not_for_the_adversary)
 {
     static const struct {
         enum profile profile;
@@ -351,7 +336,6 @@ static void ct_21_names_outlive_their_queue_but_not_for_the_adversary(void **sta
         {PROFILE_ADVERSARY, TOMBSTONES_KEPT, PORT_ALREADY_EXISTS},
         {PROFILE_DOCUMENTED, TOMBSTONES_LOST, PORT_OK},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct testkit *kit = open_kit(cases[i].profile);
         testkit_option(kit, "recreate_tombstones", cases[i].option);
@@ -373,10 +357,9 @@ static void ct_21_names_outlive_their_queue_but_not_for_the_adversary(void **sta
 
 /* Goal: T7, deletion from outside comes with a re-creation as soon as the name allows it, which the
  * heal does not hasten. Method: pin it. */
-static void t7_a_queue_deleted_from_outside_comes_back_by_the_rules(void **state)
+TEST_CLAUSES("T7 CT-21", t7_a_queue_deleted_from_outside_comes_back_by_the_rules)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
-    (void)state;
     testkit_option(kit, "admin_recreate", 1);
     (void)testkit_pin(kit, "cloudtasks.admin", "recreate_after_fourth");
     testkit_init(kit);
@@ -397,10 +380,9 @@ static void t7_a_queue_deleted_from_outside_comes_back_by_the_rules(void **state
 
 /* Goal: a re-creation from outside does not break the rest of a name that was used in between.
  * Method: make and delete the queue at the instant of the planned re-creation, before it. */
-static void t7_a_queue_that_was_deleted_anew_rests_anew(void **state)
+TEST_CLAUSES("T7 CT-21", t7_a_queue_that_was_deleted_anew_rests_anew)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
-    (void)state;
     testkit_option(kit, "admin_recreate", 1);
     testkit_option(kit, "queue_reuse_reading", 1 + QUEUE_REUSE_GHOST_3D);
     (void)testkit_pin(kit, "cloudtasks.admin", "recreate_after_first");
@@ -418,7 +400,7 @@ static void t7_a_queue_that_was_deleted_anew_rests_anew(void **state)
 
 /* Goal: what no option offers is not done to a queue. Method: no draw without an option; with
  * one, only its own group is on offer. */
-static void t7_only_what_the_options_offer_is_done(void **state)
+UNIT_TEST(t7_only_what_the_options_offer_is_done)
 {
     static const struct {
         const char *option;
@@ -436,7 +418,6 @@ static void t7_only_what_the_options_offer_is_done(void **state)
     };
     struct testkit *kit = open_kit(PROFILE_ADVERSARY);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.admin", "none");
-    (void)state;
     testkit_init(kit);
     assert_int_equal(pin->draws, 0);
     testkit_close(kit);
@@ -453,10 +434,9 @@ static void t7_only_what_the_options_offer_is_done(void **state)
 
 /* Goal: a healed run is not harmed any more. Method: heal before the creation that was waited
  * for. */
-static void t7_the_heal_calls_off_what_was_planned(void **state)
+TEST_CLAUSES("T7", t7_the_heal_calls_off_what_was_planned)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
-    (void)state;
     testkit_option(kit, "admin_purge", 1);
     (void)testkit_pin(kit, "cloudtasks.admin", "purge_after_fourth");
     testkit_init(kit);
@@ -471,10 +451,9 @@ static void t7_the_heal_calls_off_what_was_planned(void **state)
 
 /* Goal: T14, GetQueue shows the ttl if there is one, to those who may read. Method: three
  * settings. */
-static void t14_get_queue_tells_the_ttl(void **state)
+TEST_CLAUSES("T14", t14_get_queue_tells_the_ttl)
 {
     struct testkit *kit = start();
-    (void)state;
     assert_int_equal(get_queue(kit), PORT_OK);
     assert_null(queue_answer(kit)->tombstone_ttl);
     assert_int_equal(queue_answer(kit)->task_ttl->seconds, 31 * 24 * 3600);
@@ -497,10 +476,9 @@ static void t14_get_queue_tells_the_ttl(void **state)
 
 /* Goal: a disabled queue takes tasks and dispatches none until it is resumed; GetQueue says so.
  * Method: by option, and from outside until the heal. */
-static void ct_10_a_disabled_queue_holds_its_tasks(void **state)
+TEST_CLAUSES("CT-10", ct_10_a_disabled_queue_holds_its_tasks)
 {
     struct testkit *kit = start_with("queue_state", START_DISABLED);
-    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     testkit_run_for(kit, HOURS(5));
     testkit_heal(kit);
@@ -528,11 +506,10 @@ static void ct_10_a_disabled_queue_holds_its_tasks(void **state)
 
 /* Goal: a queue that nobody used for 30 days, or that is new, may be NOT_FOUND for minutes, with
  * nothing dispatched. Method: pin it; one day less changes nothing. */
-static void ct_11_an_idle_or_new_queue_may_have_to_wake(void **state)
+TEST_CLAUSES("CT-11", ct_11_an_idle_or_new_queue_may_have_to_wake)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.waking", "in_minutes");
-    (void)state;
     testkit_option(kit, "admin_length", MINUTES(3));
     testkit_init(kit);
     testkit_run_for(kit, DAYS(29));
@@ -564,12 +541,11 @@ static void ct_11_an_idle_or_new_queue_may_have_to_wake(void **state)
 
 /* Goal: a dispatch that comes after 30 idle days waits for the queue, too. Method: a task scheduled
  * 30 days ahead. */
-static void t9_a_task_of_an_idle_queue_waits_for_it(void **state)
+TEST_CLAUSES("T9 CT-11", t9_a_task_of_an_idle_queue_waits_for_it)
 {
     struct testkit *kit = start_pinned("cloudtasks.waking", "in_minutes");
     const struct cloudtasks_timestamp when = {(int64_t)((CLOCK_BASE + DAYS(30)) / NANOS_PER_S), 0};
     const struct cloudtasks_task task = {.http_request = &http_default, .schedule_time = &when};
-    (void)state;
     assert_int_equal(create_task(kit, &task), PORT_OK);
     testkit_run_until(kit, DAYS(30) + SECONDS(29));
     assert_int_equal(handled(kit), 0);
@@ -600,10 +576,9 @@ update(struct testkit *kit, int64_t tombstone_ttl, int64_t task_ttl, const char 
 
 /* Goal: UpdateQueue makes a queue, and changes one. Method: both; bounds of its fields; a name that
  * rests. */
-static void t14_update_queue_makes_or_changes_a_queue(void **state)
+TEST_CLAUSES("T14", t14_update_queue_makes_or_changes_a_queue)
 {
     struct testkit *kit = start_with("queue_state", START_MISSING);
-    (void)state;
     assert_int_equal(update(kit, SECONDS_OF(HOURS(5)), 0, ""), PORT_OK);
     assert_int_equal(queue_answer(kit)->tombstone_ttl->seconds, 5 * 3600);
     assert_null(queue_answer(kit)->http_target);
@@ -624,10 +599,9 @@ static void t14_update_queue_makes_or_changes_a_queue(void **state)
 
 /* Goal: a queue's own task_ttl decides, also for tasks that wait when it is changed. Method: shorten
  * it under a held task. */
-static void ct_07_a_queue_has_a_ttl_of_its_own(void **state)
+TEST_CLAUSES("CT-07", ct_07_a_queue_has_a_ttl_of_its_own)
 {
     struct testkit *kit = start();
-    (void)state;
     assert_int_equal(pause_queue(kit), PORT_OK);
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     testkit_run_until(kit, DAYS(11));
@@ -643,10 +617,9 @@ static void ct_07_a_queue_has_a_ttl_of_its_own(void **state)
 
 /* Goal: a target of the queue takes the place of every task's URL, and nobody is told. Method: by
  * option, by call, and from outside until the heal. */
-static void ct_27_the_queues_target_wins_over_the_tasks_url(void **state)
+TEST_CLAUSES("CT-27", ct_27_the_queues_target_wins_over_the_tasks_url)
 {
     struct testkit *kit = start_with("queue_target", 1);
-    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     testkit_run_for(kit, SECONDS(1));
     assert_int_equal(handled(kit), 0);
@@ -673,10 +646,9 @@ static void ct_27_the_queues_target_wins_over_the_tasks_url(void **state)
 
 /* Goal: T7, what GetQueue told is not what is there afterwards. Method: pin it; the answer has the
  * old ttl, the next one the new. */
-static void t7_a_ttl_may_change_right_after_it_was_read(void **state)
+TEST_CLAUSES("T7", t7_a_ttl_may_change_right_after_it_was_read)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
-    (void)state;
     testkit_option(kit, "tombstone_reading", 1 + TOMBSTONE_FIXED_TTL);
     testkit_option(kit, "tombstone_ttl", DAYS(9));
     testkit_option(kit, "admin_shorten_ttl", 1);
@@ -695,9 +667,8 @@ static void t7_a_ttl_may_change_right_after_it_was_read(void **state)
 
 /* Goal: T7 and an open point: whether a shorter ttl releases names that are remembered already.
  * Method: shorten it after the removal, under both outcomes. */
-static void t7_a_shorter_ttl_may_be_that_of_older_names(void **state)
+TEST_CLAUSES("T7 CT-06", t7_a_shorter_ttl_may_be_that_of_older_names)
 {
-    (void)state;
     for (uint32_t profile = 0; profile < PROFILE_COUNT; profile++) {
         struct testkit *kit = open_kit((enum profile)profile);
         testkit_option(kit, "tombstone_reading", 1 + TOMBSTONE_FIXED_TTL);
@@ -717,9 +688,8 @@ static void t7_a_shorter_ttl_may_be_that_of_older_names(void **state)
 
 /* Goal: an open point of CT-20: tasks made while a purge is under way may be taken, by the adversary
  * only. Method: create in between. */
-static void ct_20_a_slow_purge_may_take_later_tasks(void **state)
+TEST_CLAUSES("CT-20", ct_20_a_slow_purge_may_take_later_tasks)
 {
-    (void)state;
     for (uint32_t profile = 0; profile < PROFILE_COUNT; profile++) {
         struct testkit *kit = open_kit((enum profile)profile);
         (void)testkit_pin(kit, "cloudtasks.purge", "takes_later_ones_too");
@@ -735,9 +705,8 @@ static void ct_20_a_slow_purge_may_take_later_tasks(void **state)
     }
 }
 
-static void ct_20_a_served_purge_journals_the_tasks_that_it_destroys(void **state)
+TEST_CLAUSES("CT-20", ct_20_a_served_purge_journals_the_tasks_that_it_destroys)
 {
-    (void)state;
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     testkit_init(kit);
     kit->world->served = true;
@@ -751,9 +720,8 @@ static void ct_20_a_served_purge_journals_the_tasks_that_it_destroys(void **stat
     testkit_close(kit);
 }
 
-static void ct_31_queues_are_listed_by_name(void **state)
+TEST_CLAUSES("CT-31", ct_31_queues_are_listed_by_name)
 {
-    (void)state;
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     kit->options[OPTION_QUEUE].text =
         BYTES_LITERAL(LOCATION "/queues/r " LOCATION "2/queues/s " QUEUE);
@@ -770,37 +738,3 @@ static void ct_31_queues_are_listed_by_name(void **state)
     assert_int_equal(list.page_token.size, 0);
     testkit_close(kit);
 }
-
-TEST_MAIN(cloudtasks_queues,
-          TEST_CLAUSES("CT-01", ct_01_create_without_a_queue_is_not_found),
-          TEST_CLAUSES("CT-01", ct_01_a_missing_queue_is_there_after_the_heal),
-          TEST_CLAUSES("T7", t7_a_shortened_ttl_takes_protection_away),
-          TEST_CLAUSES("T8 CT-10", t8_a_pause_from_outside_ends),
-          TEST_CLAUSES("T8", t8_a_heal_leaves_the_jobs_own_pause_alone),
-          TEST_CLAUSES("CT-11", ct_11_a_waking_queue_is_not_found_for_a_while),
-          TEST_CLAUSES("T9 CT-11", t9_waking_ends_with_the_heal),
-          TEST_CLAUSES("CT-20", ct_20_a_purge_takes_the_tasks_before_it),
-          TEST_CLAUSES("CT-20", ct_20_tasks_may_be_dispatched_during_a_purge),
-          TEST_CLAUSES("T7 CT-20", t7_a_purge_may_forget_names_for_the_adversary),
-          TEST_CLAUSES("CT-21", ct_21_delete_queue_drops_all_tasks),
-          TEST_CLAUSES("CT-02", ct_02_queues_are_made_by_name),
-          TEST_CLAUSES("T8", t8_a_pause_ends_with_its_queue),
-          TEST_CLAUSES("CT-21", ct_21_a_deleted_queues_name_rests),
-          TEST_CLAUSES("CT-21", ct_21_the_reading_is_drawn_once),
-          TEST_CLAUSES("CT-21", ct_21_names_outlive_their_queue_but_not_for_the_adversary),
-          TEST_CLAUSES("T7 CT-21", t7_a_queue_deleted_from_outside_comes_back_by_the_rules),
-          TEST_CLAUSES("T7 CT-21", t7_a_queue_that_was_deleted_anew_rests_anew),
-          TEST(t7_only_what_the_options_offer_is_done),
-          TEST_CLAUSES("T7", t7_the_heal_calls_off_what_was_planned),
-          TEST_CLAUSES("T14", t14_get_queue_tells_the_ttl),
-          TEST_CLAUSES("CT-10", ct_10_a_disabled_queue_holds_its_tasks),
-          TEST_CLAUSES("CT-11", ct_11_an_idle_or_new_queue_may_have_to_wake),
-          TEST_CLAUSES("T9 CT-11", t9_a_task_of_an_idle_queue_waits_for_it),
-          TEST_CLAUSES("T14", t14_update_queue_makes_or_changes_a_queue),
-          TEST_CLAUSES("CT-07", ct_07_a_queue_has_a_ttl_of_its_own),
-          TEST_CLAUSES("CT-27", ct_27_the_queues_target_wins_over_the_tasks_url),
-          TEST_CLAUSES("T7", t7_a_ttl_may_change_right_after_it_was_read),
-          TEST_CLAUSES("T7 CT-06", t7_a_shorter_ttl_may_be_that_of_older_names),
-          TEST_CLAUSES("CT-20", ct_20_a_served_purge_journals_the_tasks_that_it_destroys),
-          TEST_CLAUSES("CT-31", ct_31_queues_are_listed_by_name),
-          TEST_CLAUSES("CT-20", ct_20_a_slow_purge_may_take_later_tasks))

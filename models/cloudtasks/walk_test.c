@@ -291,11 +291,10 @@ check_fired(const struct fired *fired, enum profile profile, size_t index, uint3
 /* Goal: no history breaks a clause, and each is a function of its seed. Method: random requests,
  * times and draws under all profiles; the journal is read as it grows; every eighth walk is made
  * twice; what came up is what the profiles allow, all of it. */
-static void walks_keep_the_clauses(void **state)
+UNIT_TEST(walks_keep_the_clauses)
 {
     static struct walk walk;
     static struct fired fired;
-    (void)state;
     for (uint64_t seed = 1; seed <= WALKS; seed++) {
         const uint64_t digest = walk_once(&walk, seed, &fired);
         if (seed % 8 == 0) {
@@ -310,5 +309,3 @@ static void walks_keep_the_clauses(void **state)
         }
     }
 }
-
-TEST_MAIN(cloudtasks_walk, TEST(walks_keep_the_clauses))

@@ -101,9 +101,8 @@ static uint32_t commit(struct testkit *kit, const struct consumer *consumer, int
     return call(kit, &kafka_commit_method, &request);
 }
 
-static void a_partition_moves_only_when_its_owner_has_given_it_up(void **state)
+TEST_CLAUSES("KP-26 KP-27 KP-28 KP-30", a_partition_moves_only_when_its_owner_has_given_it_up)
 {
-    (void)state;
     struct testkit *kit = open_kafka();
     struct consumer a = consumer_named("a");
     struct consumer b = consumer_named("b");
@@ -121,9 +120,8 @@ static void a_partition_moves_only_when_its_owner_has_given_it_up(void **state)
     testkit_close(kit);
 }
 
-static void a_silent_or_slow_member_is_removed(void **state)
+TEST_CLAUSES("KP-29", a_silent_or_slow_member_is_removed)
 {
-    (void)state;
     struct testkit *kit = open_kafka();
     struct consumer a = consumer_named("a");
     struct consumer b = consumer_named("b");
@@ -142,9 +140,8 @@ static void a_silent_or_slow_member_is_removed(void **state)
     testkit_close(kit);
 }
 
-static void a_static_member_must_leave_before_its_successor_joins(void **state)
+TEST_CLAUSES("KP-31", a_static_member_must_leave_before_its_successor_joins)
 {
-    (void)state;
     struct testkit *kit = open_kafka();
     struct consumer a = consumer_named("a");
     struct consumer b = consumer_named("b");
@@ -158,9 +155,8 @@ static void a_static_member_must_leave_before_its_successor_joins(void **state)
 }
 
 /* A worker that joins two topics by their partitions must ask for that. */
-static void only_the_range_assignor_keeps_equal_partitions_together(void **state)
+UNIT_TEST(only_the_range_assignor_keeps_equal_partitions_together)
 {
-    (void)state;
     for (int asks = 0; asks <= 1; asks++) {
         struct testkit *kit = open_kafka();
         struct consumer a = {"a", "", asks ? "range" : "", 2, 0, 0};
@@ -172,9 +168,8 @@ static void only_the_range_assignor_keeps_equal_partitions_together(void **state
     }
 }
 
-static void an_injected_rebalance_takes_partitions_away_for_a_while(void **state)
+UNIT_TEST(an_injected_rebalance_takes_partitions_away_for_a_while)
 {
-    (void)state;
     struct testkit *kit = open_kafka();
     struct consumer a = consumer_named("a");
     expect(kit, &a, 1, ALL);
@@ -187,11 +182,3 @@ static void an_injected_rebalance_takes_partitions_away_for_a_while(void **state
     expect(kit, &a, 3, ALL);
     testkit_close(kit);
 }
-
-TEST_MAIN(kafka_consumers,
-          TEST_CLAUSES("KP-26 KP-27 KP-28 KP-30",
-                       a_partition_moves_only_when_its_owner_has_given_it_up),
-          TEST_CLAUSES("KP-29", a_silent_or_slow_member_is_removed),
-          TEST_CLAUSES("KP-31", a_static_member_must_leave_before_its_successor_joins),
-          TEST(only_the_range_assignor_keeps_equal_partitions_together),
-          TEST(an_injected_rebalance_takes_partitions_away_for_a_while))

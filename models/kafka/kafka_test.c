@@ -82,9 +82,8 @@ static const struct kafka_result *read_from(struct testkit *kit,
     return result_at(kit, 0);
 }
 
-static void a_leader_fails_before_or_after_the_append(void **state)
+TEST_CLAUSES("KP-02 KP-03", a_leader_fails_before_or_after_the_append)
 {
-    (void)state;
     static const struct {
         const char *outcome;
         uint32_t error;
@@ -108,9 +107,8 @@ static void a_leader_fails_before_or_after_the_append(void **state)
     }
 }
 
-static void only_acks_all_keeps_a_batch_from_being_lost(void **state)
+TEST_CLAUSES("KP-11", only_acks_all_keeps_a_batch_from_being_lost)
 {
-    (void)state;
     struct testkit *kit = open_kafka();
     (void)testkit_pin(kit, "kafka.replication", "lost_with_leader");
     for (int32_t acks = 1; acks >= -1; acks--) {
@@ -123,9 +121,8 @@ static void only_acks_all_keeps_a_batch_from_being_lost(void **state)
     testkit_close(kit);
 }
 
-static void a_forgotten_producer_can_store_a_batch_twice(void **state)
+TEST_CLAUSES("KP-12", a_forgotten_producer_can_store_a_batch_twice)
 {
-    (void)state;
     struct testkit *kit = testkit_open(&kafka_model, PROFILE_ADVERSARY);
     testkit_init(kit);
     const struct kafka_batch second = {.producer_id = 9, .sequence = 1};
@@ -138,9 +135,8 @@ static void a_forgotten_producer_can_store_a_batch_twice(void **state)
     testkit_close(kit);
 }
 
-static void a_bad_batch_is_refused_for_good(void **state)
+TEST_CLAUSES("KP-04", a_bad_batch_is_refused_for_good)
 {
-    (void)state;
     struct testkit *kit = open_kafka();
     assert_int_equal(produce(kit, (struct kafka_batch){.wire_bytes = 1048589}), 10);
     assert_int_equal(produce(kit, (struct kafka_batch){.error = BROKER_CORRUPT_MESSAGE}), 2);
@@ -154,9 +150,8 @@ static void a_bad_batch_is_refused_for_good(void **state)
     testkit_close(kit);
 }
 
-static void a_commit_that_failed_may_have_been_decided(void **state)
+TEST_CLAUSES("KP-05", a_commit_that_failed_may_have_been_decided)
 {
-    (void)state;
     struct testkit *kit = open_kafka();
     begin(kit);
     struct testkit_pin *pin = testkit_pin(kit, "kafka.coordinator", "load_in_progress");
@@ -169,9 +164,8 @@ static void a_commit_that_failed_may_have_been_decided(void **state)
     testkit_close(kit);
 }
 
-static void fetch_stops_at_an_open_transaction_and_lists_aborted_ones(void **state)
+TEST_CLAUSES("KP-06 KP-07", fetch_stops_at_an_open_transaction_and_lists_aborted_ones)
 {
-    (void)state;
     struct testkit *kit = open_kafka();
     assert_int_equal(produce(kit, (struct kafka_batch){0}), BROKER_NONE);
     begin(kit);
@@ -198,9 +192,8 @@ static void fetch_stops_at_an_open_transaction_and_lists_aborted_ones(void **sta
     testkit_close(kit);
 }
 
-static void partitions_are_added_together_or_not_at_all(void **state)
+TEST_CLAUSES("KP-08", partitions_are_added_together_or_not_at_all)
 {
-    (void)state;
     struct testkit *kit = open_kafka();
     begin(kit);
     const struct kafka_add_partitions_request add = {ID, 1, 0, LIST(AT(1), AT(3))};
@@ -220,9 +213,8 @@ static uint32_t count_listed(struct testkit *kit, const char *state, uint64_t id
     return ((const struct kafka_list_response *)kit->payload)->transactions.count;
 }
 
-static void open_transactions_can_be_found_from_their_topic(void **state)
+TEST_CLAUSES("KP-09 KP-10", open_transactions_can_be_found_from_their_topic)
 {
-    (void)state;
     struct testkit *kit = open_kafka();
     begin(kit);
     assert_int_equal(read_from(kit, &kafka_describe_producers_method, false, 0)->producers.count,
@@ -242,9 +234,8 @@ static void open_transactions_can_be_found_from_their_topic(void **state)
     testkit_close(kit);
 }
 
-static void a_delayed_init_fences_unless_inits_are_ordered(void **state)
+UNIT_TEST(a_delayed_init_fences_unless_inits_are_ordered)
 {
-    (void)state;
     const struct broker_init_request init = {.transactional_id = ID, .timeout_ms = 60000};
     for (uint64_t is_ordered = 0; is_ordered <= 1; is_ordered++) {
         struct testkit *kit = open_kafka();
@@ -258,9 +249,8 @@ static void a_delayed_init_fences_unless_inits_are_ordered(void **state)
     }
 }
 
-static void a_floor_lengthens_a_short_timeout(void **state)
+UNIT_TEST(a_floor_lengthens_a_short_timeout)
 {
-    (void)state;
     for (nanos floor = 0; floor <= MINUTES(3); floor += MINUTES(3)) {
         struct testkit *kit = open_kafka();
         testkit_option(kit, "transaction_timeout_floor", floor);
@@ -279,9 +269,8 @@ static bool lacks_leader(struct testkit *kit)
     return ((const struct kafka_topic *)response->topics.items[0])->has_leaderless;
 }
 
-static void a_partition_has_no_leader_for_a_while(void **state)
+TEST_CLAUSES("KP-13", a_partition_has_no_leader_for_a_while)
 {
-    (void)state;
     struct testkit *kit = open_kafka();
     testkit_option(kit, "leaderless_for", MINUTES(1));
     (void)testkit_pin(kit, "kafka.leader", "no_leader");
@@ -296,9 +285,8 @@ static void a_partition_has_no_leader_for_a_while(void **state)
     testkit_close(kit);
 }
 
-static void a_compacted_topic_needs_keys(void **state)
+TEST_CLAUSES("KP-14", a_compacted_topic_needs_keys)
 {
-    (void)state;
     struct testkit *kit = testkit_open(&kafka_model, PROFILE_DOCUMENTED);
     testkit_option(kit, "compacted", 1);
     testkit_init(kit);
@@ -306,16 +294,14 @@ static void a_compacted_topic_needs_keys(void **state)
     testkit_close(kit);
 }
 
-static void tables_agree(void **state)
+UNIT_TEST(tables_agree)
 {
-    (void)state;
     testkit_check_tables(&kafka_model, 0x2b00, 0x2bff);
     testkit_check_profiles(&kafka_model);
 }
 
-static void a_closed_connection_leaves_the_outcome_unknown(void **state)
+TEST_CLAUSES("KP-01", a_closed_connection_leaves_the_outcome_unknown)
 {
-    (void)state;
     clause_check_fate(&kafka_model, &kafka_end_method, "request_lost", FATE_REQUEST_LOST, PORT_OK);
     clause_check_fate(&kafka_model, &kafka_end_method, "answer_lost", FATE_ANSWER_LOST, PORT_OK);
 }
@@ -331,9 +317,8 @@ administer(struct testkit *kit, const struct port_method *method, struct kafka_a
     return ((const struct kafka_admin_response *)kit->payload)->items.items[0];
 }
 
-static void a_created_topic_has_its_partitions_and_settings(void **state)
+TEST_CLAUSES("KP-20 KP-21 KP-22", a_created_topic_has_its_partitions_and_settings)
 {
-    (void)state;
     struct testkit *kit = open_kafka();
     const struct kafka_setting limit = {.name = BYTES_LITERAL("max.message.bytes"),
                                         .value = BYTES_LITERAL("500")};
@@ -363,9 +348,8 @@ static void a_created_topic_has_its_partitions_and_settings(void **state)
     testkit_close(kit);
 }
 
-static void staged_offsets_count_only_when_their_transaction_commits(void **state)
+TEST_CLAUSES("KP-23 KP-24", staged_offsets_count_only_when_their_transaction_commits)
 {
-    (void)state;
     for (int commits = 0; commits < 2; commits++) {
         struct testkit *kit = open_kafka();
         const struct kafka_partition next = {.topic = TOPIC, .offset = 7};
@@ -409,9 +393,8 @@ static uint16_t end_epoch(struct testkit *kit, uint32_t epoch, bool commit)
     return error;
 }
 
-static void with_version_2_a_late_write_cannot_join_the_next_transaction(void **state)
+TEST_CLAUSES("KP-32 KP-33 KP-34", with_version_2_a_late_write_cannot_join_the_next_transaction)
 {
-    (void)state;
     struct testkit *kit = testkit_open(&kafka_model, PROFILE_DOCUMENTED);
     testkit_option(kit, "transaction_version", 2);
     testkit_init(kit);
@@ -431,23 +414,3 @@ static void with_version_2_a_late_write_cannot_join_the_next_transaction(void **
     assert_int_equal(read_from(kit, &kafka_fetch_method, true, 0)->batches.count, 2);
     testkit_close(kit);
 }
-
-TEST_MAIN(kafka,
-          TEST_CLAUSES("KP-02 KP-03", a_leader_fails_before_or_after_the_append),
-          TEST_CLAUSES("KP-04", a_bad_batch_is_refused_for_good),
-          TEST_CLAUSES("KP-05", a_commit_that_failed_may_have_been_decided),
-          TEST_CLAUSES("KP-06 KP-07", fetch_stops_at_an_open_transaction_and_lists_aborted_ones),
-          TEST_CLAUSES("KP-08", partitions_are_added_together_or_not_at_all),
-          TEST_CLAUSES("KP-09 KP-10", open_transactions_can_be_found_from_their_topic),
-          TEST_CLAUSES("KP-01", a_closed_connection_leaves_the_outcome_unknown),
-          TEST(a_delayed_init_fences_unless_inits_are_ordered),
-          TEST(a_floor_lengthens_a_short_timeout),
-          TEST_CLAUSES("KP-11", only_acks_all_keeps_a_batch_from_being_lost),
-          TEST_CLAUSES("KP-12", a_forgotten_producer_can_store_a_batch_twice),
-          TEST_CLAUSES("KP-13", a_partition_has_no_leader_for_a_while),
-          TEST_CLAUSES("KP-14", a_compacted_topic_needs_keys),
-          TEST_CLAUSES("KP-20 KP-21 KP-22", a_created_topic_has_its_partitions_and_settings),
-          TEST_CLAUSES("KP-23 KP-24", staged_offsets_count_only_when_their_transaction_commits),
-          TEST_CLAUSES("KP-32 KP-33 KP-34",
-                       with_version_2_a_late_write_cannot_join_the_next_transaction),
-          TEST(tables_agree))

@@ -55,9 +55,8 @@ static struct server start(void)
     return server;
 }
 
-static void rows_appear_at_the_commit_and_keys_are_unique(void **state)
+TEST_CLAUSES("PG-01 PG-07 PG-08", rows_appear_at_the_commit_and_keys_are_unique)
 {
-    (void)state;
     struct server server = start();
     EXPECT(0, "BEGIN; " INSERT ", (2, 2)", PORT_OK);
     EXPECT_ENTRIES(WORLD_CREATED, 0);
@@ -69,9 +68,8 @@ static void rows_appear_at_the_commit_and_keys_are_unique(void **state)
     testkit_close(server.kit);
 }
 
-static void a_failed_transaction_commits_nothing(void **state)
+TEST_CLAUSES("PG-03 PG-05", a_failed_transaction_commits_nothing)
 {
-    (void)state;
     struct server server = start();
     EXPECT(0, "BEGIN; " INSERT, PORT_OK);
     testkit_pin(server.kit, "postgres.write", "deadlock");
@@ -82,9 +80,8 @@ static void a_failed_transaction_commits_nothing(void **state)
     testkit_close(server.kit);
 }
 
-static void a_snapshot_cannot_overwrite_a_later_commit(void **state)
+TEST_CLAUSES("PG-06", a_snapshot_cannot_overwrite_a_later_commit)
 {
-    (void)state;
     struct server server = start();
     EXPECT(0, INSERT, PORT_OK);
     EXPECT(1, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", PORT_OK);
@@ -93,9 +90,8 @@ static void a_snapshot_cannot_overwrite_a_later_commit(void **state)
     testkit_close(server.kit);
 }
 
-static void a_prepared_transaction_keeps_its_locks_until_anyone_ends_it(void **state)
+TEST_CLAUSES("PG-04 PG-09 PG-10", a_prepared_transaction_keeps_its_locks_until_anyone_ends_it)
 {
-    (void)state;
     struct server server = start();
     EXPECT(0, "BEGIN; " INSERT "; PREPARE TRANSACTION 'x'", PORT_OK);
     EXPECT(0, INSERT, PORT_OK);
@@ -105,9 +101,8 @@ static void a_prepared_transaction_keeps_its_locks_until_anyone_ends_it(void **s
     testkit_close(server.kit);
 }
 
-static void messages_after_an_error_are_discarded(void **state)
+TEST_CLAUSES("PG-11", messages_after_an_error_are_discarded)
 {
-    (void)state;
     struct server server = start();
     assert_int_equal(send(&server, 0, LITERAL("E\0\0\0\11\0\0\0\0\0")), PORT_INVALID_ARGUMENT);
     EXPECT(0, INSERT, PORT_OK);
@@ -118,9 +113,8 @@ static void messages_after_an_error_are_discarded(void **state)
     testkit_close(server.kit);
 }
 
-static void a_restart_rolls_back_every_session(void **state)
+TEST_CLAUSES("PG-02 PG-12", a_restart_rolls_back_every_session)
 {
-    (void)state;
     struct server server = start();
     EXPECT(0, "BEGIN; " INSERT, PORT_OK);
     testkit_pin(server.kit, "postgres.write", "restart");
@@ -130,9 +124,8 @@ static void a_restart_rolls_back_every_session(void **state)
     testkit_close(server.kit);
 }
 
-static void only_an_asynchronous_commit_can_be_lost(void **state)
+TEST_CLAUSES("PG-13", only_an_asynchronous_commit_can_be_lost)
 {
-    (void)state;
     struct server server = start();
     testkit_pin(server.kit, "postgres.durability", "lost");
     for (uint32_t is_kept = 0; is_kept < 2; is_kept++) {
@@ -143,15 +136,13 @@ static void only_an_asynchronous_commit_can_be_lost(void **state)
     testkit_close(server.kit);
 }
 
-static void tables_agree(void **state)
+UNIT_TEST(tables_agree)
 {
-    (void)state;
     testkit_check_tables(&postgres_model, 0x3500, 0x35ff);
 }
 
-static void a_rollback_undoes_ddl(void **state)
+TEST_CLAUSES("PG-14", a_rollback_undoes_ddl)
 {
-    (void)state;
     struct server server = start();
     EXPECT(0, INSERT, PORT_OK);
     EXPECT(0, "BEGIN; DROP TABLE t; CREATE TABLE t (k int); CREATE TABLE u (k int)", PORT_OK);
@@ -182,9 +173,8 @@ static enum port_code insert_key(struct server *server, uint32_t size, uint32_t 
     return query(server, 0, sql);
 }
 
-static void keys_and_jsonb_have_limits(void **state)
+TEST_CLAUSES("PG-15", keys_and_jsonb_have_limits)
 {
-    (void)state;
     struct server server = start();
     EXPECT(0, "CREATE TABLE j (k json PRIMARY KEY)", PORT_NOT_FOUND);
     EXPECT(0, "CREATE TABLE u (k text PRIMARY KEY, j jsonb)", PORT_OK);
@@ -196,9 +186,8 @@ static void keys_and_jsonb_have_limits(void **state)
     testkit_close(server.kit);
 }
 
-static void lists_of_keys_find_each_row_once(void **state)
+UNIT_TEST(lists_of_keys_find_each_row_once)
 {
-    (void)state;
     struct server server = start();
     EXPECT(0, INSERT ", (2, 2), (3, 3), (4, 4), (5, NULL)", PORT_OK);
     EXPECT(0, "UPDATE t SET v = v + 1 WHERE k IN (1, 1.0, NULL, 9) OR k = 1 OR k = 2", PORT_OK);
@@ -210,27 +199,11 @@ static void lists_of_keys_find_each_row_once(void **state)
     testkit_close(server.kit);
 }
 
-static void an_asynchronous_commit_breaks_a_condition(void **state)
+UNIT_TEST(an_asynchronous_commit_breaks_a_condition)
 {
-    (void)state;
     struct server server = start();
     EXPECT(0, "BEGIN; SET LOCAL synchronous_commit = off; " INSERT "; COMMIT", PORT_OK);
     EXPECT(0, "UPDATE t SET v = 2", PORT_OK);
     EXPECT_ENTRIES(HOST_CONTRACT, 1);
     testkit_close(server.kit);
 }
-
-TEST_MAIN(postgres_model,
-          TEST_CLAUSES("PG-14", a_rollback_undoes_ddl),
-          TEST_CLAUSES("PG-15", keys_and_jsonb_have_limits),
-          TEST(lists_of_keys_find_each_row_once),
-          TEST(an_asynchronous_commit_breaks_a_condition),
-          TEST_CLAUSES("PG-01 PG-07 PG-08", rows_appear_at_the_commit_and_keys_are_unique),
-          TEST_CLAUSES("PG-03 PG-05", a_failed_transaction_commits_nothing),
-          TEST_CLAUSES("PG-06", a_snapshot_cannot_overwrite_a_later_commit),
-          TEST_CLAUSES("PG-04 PG-09 PG-10",
-                       a_prepared_transaction_keeps_its_locks_until_anyone_ends_it),
-          TEST_CLAUSES("PG-11", messages_after_an_error_are_discarded),
-          TEST_CLAUSES("PG-02 PG-12", a_restart_rolls_back_every_session),
-          TEST_CLAUSES("PG-13", only_an_asynchronous_commit_can_be_lost),
-          TEST(tables_agree))

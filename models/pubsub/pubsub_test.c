@@ -70,9 +70,8 @@ static enum port_code acknowledge(struct testkit *kit, struct ack_ids ids, uint3
                         &(struct pubsub_acknowledge_request){SUBSCRIPTION, {&id, 1}});
 }
 
-static void every_copy_gets_a_new_id_and_a_failure_may_store_some(void **state)
+TEST_CLAUSES("PS-01 PS-02 PS-04", every_copy_gets_a_new_id_and_a_failure_may_store_some)
 {
-    (void)state;
     struct testkit *kit = start();
     assert_int_equal(publish(kit, "", "a"), PORT_OK);
     subscribe(kit, (struct pubsub_subscription){0});
@@ -88,9 +87,8 @@ static void every_copy_gets_a_new_id_and_a_failure_may_store_some(void **state)
     testkit_close(kit);
 }
 
-static void one_invalid_message_rejects_the_request(void **state)
+TEST_CLAUSES("PS-03 PS-09 PS-27", one_invalid_message_rejects_the_request)
 {
-    (void)state;
     static const uint8_t text[1025];
     static const struct {
         size_t key;
@@ -128,9 +126,8 @@ static void one_invalid_message_rejects_the_request(void **state)
     testkit_close(kit);
 }
 
-static void attribute_keys_of_google_are_reserved(void **state)
+TEST_CLAUSES("PS-23", attribute_keys_of_google_are_reserved)
 {
-    (void)state;
     static const char *const keys[] = {
         "goo", "googclient_traceparent", "GOOG", "googclient_deliveryattempt"};
     struct testkit *kit = start();
@@ -146,9 +143,8 @@ static void attribute_keys_of_google_are_reserved(void **state)
     testkit_close(kit);
 }
 
-static void unacknowledged_messages_return_until_retention_ends(void **state)
+TEST_CLAUSES("PS-10 PS-12", unacknowledged_messages_return_until_retention_ends)
 {
-    (void)state;
     struct testkit *kit = start();
     subscribe(kit, (struct pubsub_subscription){0});
     assert_int_equal(publish(kit, "k", "abc"), PORT_OK);
@@ -167,9 +163,8 @@ static void unacknowledged_messages_return_until_retention_ends(void **state)
     testkit_close(kit);
 }
 
-static void an_ordered_redelivery_repeats_the_rest_of_its_key(void **state)
+TEST_CLAUSES("PS-05 PS-08", an_ordered_redelivery_repeats_the_rest_of_its_key)
 {
-    (void)state;
     struct testkit *kit = start();
     subscribe(kit, (struct pubsub_subscription){.enable_message_ordering = true});
     assert_int_equal(publish(kit, "k", "abc"), PORT_OK);
@@ -189,9 +184,8 @@ static void an_ordered_redelivery_repeats_the_rest_of_its_key(void **state)
     testkit_close(kit);
 }
 
-static void exactly_once_delivery_takes_only_the_newest_ack_id(void **state)
+TEST_CLAUSES("PS-11", exactly_once_delivery_takes_only_the_newest_ack_id)
 {
-    (void)state;
     struct testkit *kit = start();
     subscribe(kit, (struct pubsub_subscription){.enable_exactly_once_delivery = true});
     assert_int_equal(publish(kit, "", "a"), PORT_OK);
@@ -208,9 +202,8 @@ static void exactly_once_delivery_takes_only_the_newest_ack_id(void **state)
     testkit_close(kit);
 }
 
-static void some_publish_times_are_whole_seconds_and_none_goes_back(void **state)
+UNIT_TEST(some_publish_times_are_whole_seconds_and_none_goes_back)
 {
-    (void)state;
     for (nanos step = MS(70); step < SECONDS(5); step += MS(333)) {
         uint32_t whole_count = 0;
         nanos last = 0;
@@ -224,9 +217,8 @@ static void some_publish_times_are_whole_seconds_and_none_goes_back(void **state
     }
 }
 
-static void a_recreated_topic_is_new_and_may_appear_late(void **state)
+TEST_CLAUSES("PS-14 PS-22", a_recreated_topic_is_new_and_may_appear_late)
 {
-    (void)state;
     struct testkit *kit = start();
     const struct pubsub_topic topic = {.name = TOPIC};
     subscribe(kit, (struct pubsub_subscription){0});
@@ -247,9 +239,8 @@ static void a_recreated_topic_is_new_and_may_appear_late(void **state)
     testkit_close(kit);
 }
 
-static void filters_select_by_attributes(void **state)
+TEST_CLAUSES("PS-24", filters_select_by_attributes)
 {
-    (void)state;
     static const struct {
         const char *filter;
         enum port_code code;
@@ -296,9 +287,8 @@ static void filters_select_by_attributes(void **state)
     testkit_close(kit);
 }
 
-static void a_stream_delivers_up_to_its_outstanding_limit(void **state)
+TEST_CLAUSES("PS-25", a_stream_delivers_up_to_its_outstanding_limit)
 {
-    (void)state;
     struct testkit *kit = start();
     subscribe(kit, (struct pubsub_subscription){0});
     assert_int_equal(publish(kit, "", "abc"), PORT_OK);
@@ -336,9 +326,8 @@ static struct testkit *start_for_worker(void)
     return kit;
 }
 
-static void a_workers_acknowledgement_may_be_forgotten_once(void **state)
+UNIT_TEST(a_workers_acknowledgement_may_be_forgotten_once)
 {
-    (void)state;
     for (uint32_t is_late = 0; is_late < 2; is_late++) {
         struct testkit *kit = start_for_worker();
         subscribe(kit, (struct pubsub_subscription){0});
@@ -357,9 +346,8 @@ static void a_workers_acknowledgement_may_be_forgotten_once(void **state)
     }
 }
 
-static void policies_space_and_number_the_attempts(void **state)
+TEST_CLAUSES("PS-16 PS-28", policies_space_and_number_the_attempts)
 {
-    (void)state;
     struct testkit *kit = start_for_worker();
     /* The unknown field is retry_policy { maximum_backoff { seconds: 30 } }. */
     subscribe(kit,
@@ -388,9 +376,8 @@ static void hand_back(struct testkit *kit, struct ack_ids ids)
     assert_int_equal(testkit_call(kit, &pubsub_modify_ack_deadline_method, &request), PORT_OK);
 }
 
-static void only_a_backlog_of_hopeless_messages_rests(void **state)
+TEST_CLAUSES("PS-10", only_a_backlog_of_hopeless_messages_rests)
 {
-    (void)state;
     struct testkit *kit = start_for_worker();
     subscribe(kit, (struct pubsub_subscription){0});
     assert_int_equal(publish(kit, "", "a"), PORT_OK);
@@ -409,9 +396,8 @@ static void only_a_backlog_of_hopeless_messages_rests(void **state)
     testkit_close(kit);
 }
 
-static void a_leased_message_does_not_keep_a_hopeless_one_from_resting(void **state)
+TEST_CLAUSES("PS-10", a_leased_message_does_not_keep_a_hopeless_one_from_resting)
 {
-    (void)state;
     struct testkit *kit = start_for_worker();
     subscribe(kit, (struct pubsub_subscription){0});
     assert_int_equal(publish(kit, "", "a"), PORT_OK);
@@ -426,9 +412,8 @@ static void a_leased_message_does_not_keep_a_hopeless_one_from_resting(void **st
     testkit_close(kit);
 }
 
-static void each_stream_of_a_worker_has_its_own_limit(void **state)
+UNIT_TEST(each_stream_of_a_worker_has_its_own_limit)
 {
-    (void)state;
     struct testkit *kit = start_for_worker();
     subscribe(kit, (struct pubsub_subscription){0});
     assert_int_equal(publish(kit, "", "abcde"), PORT_OK);
@@ -445,9 +430,8 @@ static void each_stream_of_a_worker_has_its_own_limit(void **state)
     testkit_close(kit);
 }
 
-static void lists_have_pages_and_keep_to_their_project(void **state)
+TEST_CLAUSES("PS-26", lists_have_pages_and_keep_to_their_project)
 {
-    (void)state;
     struct testkit *kit = start();
     static const char *const names[] = {"projects/p/topics/aaa", "projects/p2/topics/bbb"};
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
@@ -478,29 +462,9 @@ static void lists_have_pages_and_keep_to_their_project(void **state)
     testkit_close(kit);
 }
 
-static void tables_are_consistent(void **state)
+UNIT_TEST(tables_are_consistent)
 {
-    (void)state;
     testkit_check_tables(&pubsub_model, 0x1400, 0x147f);
     testkit_check_tables(&pubsub_dead_letter_model, 0x1480, 0x14ff);
     testkit_check_profiles(&pubsub_model);
 }
-
-TEST_MAIN(pubsub,
-          TEST_CLAUSES("PS-01 PS-02 PS-04", every_copy_gets_a_new_id_and_a_failure_may_store_some),
-          TEST_CLAUSES("PS-03 PS-09 PS-27", one_invalid_message_rejects_the_request),
-          TEST_CLAUSES("PS-23", attribute_keys_of_google_are_reserved),
-          TEST_CLAUSES("PS-10 PS-12", unacknowledged_messages_return_until_retention_ends),
-          TEST_CLAUSES("PS-05 PS-08", an_ordered_redelivery_repeats_the_rest_of_its_key),
-          TEST(some_publish_times_are_whole_seconds_and_none_goes_back),
-          TEST_CLAUSES("PS-11", exactly_once_delivery_takes_only_the_newest_ack_id),
-          TEST_CLAUSES("PS-14 PS-22", a_recreated_topic_is_new_and_may_appear_late),
-          TEST_CLAUSES("PS-24", filters_select_by_attributes),
-          TEST_CLAUSES("PS-25", a_stream_delivers_up_to_its_outstanding_limit),
-          TEST(a_workers_acknowledgement_may_be_forgotten_once),
-          TEST_CLAUSES("PS-16 PS-28", policies_space_and_number_the_attempts),
-          TEST_CLAUSES("PS-10", only_a_backlog_of_hopeless_messages_rests),
-          TEST_CLAUSES("PS-10", a_leased_message_does_not_keep_a_hopeless_one_from_resting),
-          TEST(each_stream_of_a_worker_has_its_own_limit),
-          TEST_CLAUSES("PS-26", lists_have_pages_and_keep_to_their_project),
-          TEST(tables_are_consistent))

@@ -161,9 +161,8 @@ static void assert_batch_write(struct fixture *f, const char *text, const char *
     assert_string_equal(seen, expected);
 }
 
-static void operations_apply_in_order_or_not_at_all(void **state)
+TEST_CLAUSES("SP-01 SP-04 SP-12", operations_apply_in_order_or_not_at_all)
 {
-    (void)state;
     struct fixture *f = set_up();
     assert_int_equal(commit(f, "insert t k,v 10,a -2,b 9,c; update t k,v 09,d; delete t 7"),
                      PORT_OK);
@@ -178,9 +177,8 @@ static void operations_apply_in_order_or_not_at_all(void **state)
     tear_down(f);
 }
 
-static void children_need_their_parent_and_go_with_it(void **state)
+UNIT_TEST(children_need_their_parent_and_go_with_it)
 {
-    (void)state;
     struct fixture *f = set_up();
     assert_int_equal(commit(f, "insert c k,v 1,a"), PORT_NOT_FOUND);
     assert_int_equal(commit(f, "insert t k 1 2 3; insert c k,v 1,a 1,ab 2,a 3,a; insert g k,v 1,a"),
@@ -191,7 +189,7 @@ static void children_need_their_parent_and_go_with_it(void **state)
     tear_down(f);
 }
 
-static void each_violation_has_its_code(void **state)
+TEST_CLAUSES("SP-14", each_violation_has_its_code)
 {
     static const struct {
         const char *mutations;
@@ -211,7 +209,6 @@ static void each_violation_has_its_code(void **state)
         {"insert t k,v 1", PORT_INVALID_ARGUMENT},
         {"insert t k,n 1,5 2,5; update t k,v,n 1,\xc3\xa9\xc3\xa9\xc3\xa9,9", PORT_OK},
     };
-    (void)state;
     struct fixture *f = set_up();
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         assert_int_equal(commit(f, cases[i].mutations), cases[i].code);
@@ -219,9 +216,8 @@ static void each_violation_has_its_code(void **state)
     tear_down(f);
 }
 
-static void commit_timestamps_increase_and_limits_hold(void **state)
+TEST_CLAUSES("SP-19 SP-26 SP-27", commit_timestamps_increase_and_limits_hold)
 {
-    (void)state;
     struct fixture *f = set_up();
     assert_int_equal(commit(f, "insert s k,v 1.50," SPANNER_COMMIT_TIMESTAMP), PORT_OK);
     assert_int_equal(commit(f, "insert s k,v -2e1," SPANNER_COMMIT_TIMESTAMP), PORT_OK);
@@ -234,9 +230,8 @@ static void commit_timestamps_increase_and_limits_hold(void **state)
     tear_down(f);
 }
 
-static void groups_commit_independently_and_in_any_order(void **state)
+TEST_CLAUSES("SP-07 SP-15 SP-16 SP-17 SP-18 SP-32", groups_commit_independently_and_in_any_order)
 {
-    (void)state;
     struct fixture *f = set_up();
     struct testkit_pin *order = testkit_pin(f->kit, "spanner.groups", "reversed");
     assert_batch_write(
@@ -261,9 +256,8 @@ static void groups_commit_independently_and_in_any_order(void **state)
     tear_down(f);
 }
 
-static void the_first_commit_wins_and_is_applied_once(void **state)
+TEST_CLAUSES("SP-03 SP-09", the_first_commit_wins_and_is_applied_once)
 {
-    (void)state;
     struct fixture *f = set_up();
     const struct bytes first = begin_reading(f, "1");
     const struct bytes second = begin_reading(f, "1");
@@ -287,9 +281,8 @@ static void the_first_commit_wins_and_is_applied_once(void **state)
     tear_down(f);
 }
 
-static void a_commit_needs_its_token_and_may_have_to_be_resent(void **state)
+TEST_CLAUSES("SP-10", a_commit_needs_its_token_and_may_have_to_be_resent)
 {
-    (void)state;
     struct fixture *f = set_up();
     const struct bytes id = begin_reading(f, "1");
     const struct spanner_commit_request bare = {
@@ -304,9 +297,8 @@ static void a_commit_needs_its_token_and_may_have_to_be_resent(void **state)
     tear_down(f);
 }
 
-static void idle_transactions_and_sessions_end(void **state)
+TEST_CLAUSES("SP-23 SP-25", idle_transactions_and_sessions_end)
 {
-    (void)state;
     struct fixture *f = set_up();
     (void)testkit_pin(f->kit, "spanner.idle", "aborted");
     const struct bytes prompt = begin_reading(f, "1");
@@ -326,9 +318,8 @@ static void idle_transactions_and_sessions_end(void **state)
     tear_down(f);
 }
 
-static void schema_changes_respect_stored_rows(void **state)
+UNIT_TEST(schema_changes_respect_stored_rows)
 {
-    (void)state;
     struct fixture *f = set_up();
     assert_int_equal(ddl(f, BYTES_LITERAL("create table u (k bytes(2),) primary key (k)")),
                      PORT_OK);
@@ -365,9 +356,8 @@ static void schema_changes_respect_stored_rows(void **state)
     tear_down(f);
 }
 
-static void damaged_ddl_is_accepted_or_leaves_no_database(void **state)
+UNIT_TEST(damaged_ddl_is_accepted_or_leaves_no_database)
 {
-    (void)state;
     struct fixture *f = set_up();
     const struct spanner_get_database_request get = {BYTES_LITERAL("i/databases/db")};
     for (uint64_t seed = 0; seed < 400; seed++) {
@@ -390,9 +380,8 @@ static void damaged_ddl_is_accepted_or_leaves_no_database(void **state)
     tear_down(f);
 }
 
-static void a_blind_write_commits_only_with_the_newest_token(void **state)
+TEST_CLAUSES("SP-34", a_blind_write_commits_only_with_the_newest_token)
 {
-    (void)state;
     struct fixture *f = set_up();
     const struct spanner_begin_transaction_request begin = {f->session, &read_write, NULL};
     assert_int_equal(testkit_call(f->kit, &spanner_begin_transaction_method, &begin), PORT_OK);
@@ -417,9 +406,8 @@ static void a_blind_write_commits_only_with_the_newest_token(void **state)
     tear_down(f);
 }
 
-static void a_deleted_session_is_not_found_and_named(void **state)
+TEST_CLAUSES("SP-33", a_deleted_session_is_not_found_and_named)
 {
-    (void)state;
     struct fixture *f = set_up();
     f->kit->options[OPTION_SESSIONS_DELETED].number = 1;
     struct testkit_pin *pin = testkit_pin(f->kit, "spanner.session", "deleted");
@@ -435,9 +423,8 @@ static void a_deleted_session_is_not_found_and_named(void **state)
     tear_down(f);
 }
 
-static void large_values_are_streamed_in_chunks(void **state)
+TEST_CLAUSES("SP-35", large_values_are_streamed_in_chunks)
 {
-    (void)state;
     struct fixture *f = set_up();
     const size_t size = ((size_t)1 << 20) + 101;
     uint8_t *text = malloc(size);
@@ -475,9 +462,8 @@ static void large_values_are_streamed_in_chunks(void **state)
     tear_down(f);
 }
 
-static void json_numbers_must_survive_a_double(void **state)
+TEST_CLAUSES("SP-36", json_numbers_must_survive_a_double)
 {
-    (void)state;
     struct fixture *f = set_up();
     assert_int_equal(ddl(f, BYTES_LITERAL("CREATE TABLE u (k INT64, v JSON) PRIMARY KEY (k)")),
                      PORT_OK);
@@ -491,9 +477,8 @@ static void json_numbers_must_survive_a_double(void **state)
     tear_down(f);
 }
 
-static void dropping_a_database_journals_each_row(void **state)
+UNIT_TEST(dropping_a_database_journals_each_row)
 {
-    (void)state;
     struct fixture *f = set_up();
     assert_int_equal(commit(f, "insert t k 1 2; insert c k,v 1,a"), PORT_OK);
     assert_int_equal(testkit_call(f->kit,
@@ -504,9 +489,8 @@ static void dropping_a_database_journals_each_row(void **state)
     tear_down(f);
 }
 
-static void a_commit_may_abort_or_end_unknown(void **state)
+TEST_CLAUSES("SP-05 SP-06 SP-24", a_commit_may_abort_or_end_unknown)
 {
-    (void)state;
     struct fixture *f = set_up();
     (void)testkit_pin(f->kit, "spanner.transaction", "aborted");
     assert_int_equal(commit(f, "insert t k 1"), PORT_ABORTED);
@@ -517,29 +501,8 @@ static void a_commit_may_abort_or_end_unknown(void **state)
     tear_down(f);
 }
 
-static void tables_are_consistent(void **state)
+UNIT_TEST(tables_are_consistent)
 {
-    (void)state;
     testkit_check_tables(&spanner_model, 0x1300, 0x13ff);
     testkit_check_profiles(&spanner_model);
 }
-
-TEST_MAIN(spanner,
-          TEST_CLAUSES("SP-01 SP-04 SP-12", operations_apply_in_order_or_not_at_all),
-          TEST(children_need_their_parent_and_go_with_it),
-          TEST_CLAUSES("SP-14", each_violation_has_its_code),
-          TEST_CLAUSES("SP-19 SP-26 SP-27", commit_timestamps_increase_and_limits_hold),
-          TEST_CLAUSES("SP-07 SP-15 SP-16 SP-17 SP-18 SP-32",
-                       groups_commit_independently_and_in_any_order),
-          TEST_CLAUSES("SP-03 SP-09", the_first_commit_wins_and_is_applied_once),
-          TEST_CLAUSES("SP-10", a_commit_needs_its_token_and_may_have_to_be_resent),
-          TEST_CLAUSES("SP-23 SP-25", idle_transactions_and_sessions_end),
-          TEST(schema_changes_respect_stored_rows),
-          TEST(damaged_ddl_is_accepted_or_leaves_no_database),
-          TEST_CLAUSES("SP-34", a_blind_write_commits_only_with_the_newest_token),
-          TEST_CLAUSES("SP-33", a_deleted_session_is_not_found_and_named),
-          TEST_CLAUSES("SP-35", large_values_are_streamed_in_chunks),
-          TEST_CLAUSES("SP-36", json_numbers_must_survive_a_double),
-          TEST(dropping_a_database_journals_each_row),
-          TEST_CLAUSES("SP-05 SP-06 SP-24", a_commit_may_abort_or_end_unknown),
-          TEST(tables_are_consistent))

@@ -128,9 +128,8 @@ static enum port_code ddl(struct client *client, const char *statement, const ch
                                                        : (enum port_code)operation->error->code;
 }
 
-static void dml_is_seen_by_its_transaction_and_by_others_after_the_commit(void **state)
+TEST_CLAUSES("SP-37", dml_is_seen_by_its_transaction_and_by_others_after_the_commit)
 {
-    (void)state;
     struct client a = start();
     struct client b = connect(a.kit);
     GIVES(&a, "INSERT t (k) VALUES (1)", "INVALID_ARGUMENT");
@@ -149,9 +148,8 @@ static void dml_is_seen_by_its_transaction_and_by_others_after_the_commit(void *
     testkit_close(a.kit);
 }
 
-static void concurrent_increments_are_not_lost(void **state)
+TEST_CLAUSES("SP-22", concurrent_increments_are_not_lost)
 {
-    (void)state;
     struct client a = start();
     struct client b = connect(a.kit);
     begin(&a);
@@ -172,9 +170,8 @@ static void concurrent_increments_are_not_lost(void **state)
     testkit_close(a.kit);
 }
 
-static void a_repeated_sequence_number_has_no_second_effect(void **state)
+TEST_CLAUSES("SP-38", a_repeated_sequence_number_has_no_second_effect)
 {
-    (void)state;
     struct client a = start();
     begin(&a);
     GIVES(&a, "INSERT t (k, n) VALUES (1, 0)", "1:");
@@ -190,9 +187,8 @@ static void a_repeated_sequence_number_has_no_second_effect(void **state)
     testkit_close(a.kit);
 }
 
-static void a_batch_stops_at_its_first_error_and_succeeds(void **state)
+TEST_CLAUSES("SP-39 SP-44", a_batch_stops_at_its_first_error_and_succeeds)
 {
-    (void)state;
     struct client a = start();
     begin(&a);
     const struct spanner_statement first = {.sql = BYTES_LITERAL("INSERT t (k) VALUES (1)")};
@@ -224,9 +220,8 @@ static void a_batch_stops_at_its_first_error_and_succeeds(void **state)
     testkit_close(a.kit);
 }
 
-static void a_broken_constraint_ends_the_transaction(void **state)
+TEST_CLAUSES("SP-41 SP-43", a_broken_constraint_ends_the_transaction)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"INSERT t (k) VALUES (3), (1)", "ALREADY_EXISTS"},
         {"UPDATE t SET n = 100 WHERE k = 1", "OUT_OF_RANGE"},
@@ -247,9 +242,8 @@ static void a_broken_constraint_ends_the_transaction(void **state)
     }
 }
 
-static void a_uuid_has_one_form_and_may_be_a_key_inside_the_column_list(void **state)
+UNIT_TEST(a_uuid_has_one_form_and_may_be_a_key_inside_the_column_list)
 {
-    (void)state;
     struct client a = start();
     assert_int_equal(
         ddl(&a, "CREATE TABLE u (PRIMARY KEY (id), id UUID DEFAULT (NEW_UUID()), n INT64)", ""),
@@ -266,9 +260,8 @@ static void a_uuid_has_one_form_and_may_be_a_key_inside_the_column_list(void **s
     testkit_close(a.kit);
 }
 
-static void defaults_generated_columns_and_foreign_keys_hold(void **state)
+TEST_CLAUSES("SP-40", defaults_generated_columns_and_foreign_keys_hold)
 {
-    (void)state;
     struct client a = start();
     char seen[TEXT_SIZE];
     begin(&a);
@@ -287,9 +280,8 @@ static void defaults_generated_columns_and_foreign_keys_hold(void **state)
     testkit_close(a.kit);
 }
 
-static void ddl_changes_stored_rows_or_is_refused_by_name(void **state)
+TEST_CLAUSES("SP-42", ddl_changes_stored_rows_or_is_refused_by_name)
 {
-    (void)state;
     struct client a = start();
     begin(&a);
     GIVES(&a, "INSERT t (k, n) VALUES (1, 4)", "1:");
@@ -326,9 +318,8 @@ static void write_alone(struct client *client, const char *statement)
     assert_int_equal(commit(client), PORT_OK);
 }
 
-static void a_snapshot_keeps_its_rows_for_an_hour(void **state)
+TEST_CLAUSES("SP-29", a_snapshot_keeps_its_rows_for_an_hour)
 {
-    (void)state;
     struct client writer = start();
     struct client reader = connect(writer.kit);
     writer.kit->world->served = true;
@@ -359,9 +350,8 @@ static void a_snapshot_keeps_its_rows_for_an_hour(void **state)
     testkit_close(writer.kit);
 }
 
-static void expressions_follow_googlesql(void **state)
+UNIT_TEST(expressions_follow_googlesql)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"SELECT 1 + 2 * 3 - -4, MOD(-7, 2), -(1 + 1)", "11,-1,-2"},
         {"SELECT NULL = 1, NULL OR TRUE, NOT (NULL AND FALSE), 1 IN (2, NULL)",
@@ -394,9 +384,8 @@ static void expressions_follow_googlesql(void **state)
     testkit_close(a.kit);
 }
 
-static void an_index_gives_rows_in_its_order(void **state)
+UNIT_TEST(an_index_gives_rows_in_its_order)
 {
-    (void)state;
     struct client a = start();
     begin(&a);
     GIVES(&a, "INSERT t (k, n) VALUES (1, 4), (2, 9), (3, 4)", "3:");
@@ -419,9 +408,8 @@ static void an_index_gives_rows_in_its_order(void **state)
 
 /* Goal: a statement is atomic, whatever its text. Method: damage valid ones, and compare the table
  * before and after each that fails. */
-static void a_damaged_statement_succeeds_or_changes_nothing(void **state)
+UNIT_TEST(a_damaged_statement_succeeds_or_changes_nothing)
 {
-    (void)state;
     static const char *const statements[] = {
         "INSERT OR UPDATE t (k, v, n) VALUES (3, 'a' || 'b', 1), (@p, DEFAULT, 98 + 1)",
         "UPDATE t SET n = n * 9 WHERE k IN (1, 2) OR v BETWEEN 'a' AND 'c' THEN RETURN twice",
@@ -444,17 +432,3 @@ static void a_damaged_statement_succeeds_or_changes_nothing(void **state)
         testkit_close(a.kit);
     }
 }
-
-TEST_MAIN(spanner_sql,
-          TEST_CLAUSES("SP-37", dml_is_seen_by_its_transaction_and_by_others_after_the_commit),
-          TEST_CLAUSES("SP-22", concurrent_increments_are_not_lost),
-          TEST_CLAUSES("SP-38", a_repeated_sequence_number_has_no_second_effect),
-          TEST_CLAUSES("SP-39 SP-44", a_batch_stops_at_its_first_error_and_succeeds),
-          TEST_CLAUSES("SP-41 SP-43", a_broken_constraint_ends_the_transaction),
-          TEST(a_uuid_has_one_form_and_may_be_a_key_inside_the_column_list),
-          TEST_CLAUSES("SP-40", defaults_generated_columns_and_foreign_keys_hold),
-          TEST_CLAUSES("SP-42", ddl_changes_stored_rows_or_is_refused_by_name),
-          TEST_CLAUSES("SP-29", a_snapshot_keeps_its_rows_for_an_hour),
-          TEST(expressions_follow_googlesql),
-          TEST(an_index_gives_rows_in_its_order),
-          TEST(a_damaged_statement_succeeds_or_changes_nothing))

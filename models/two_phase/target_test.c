@@ -33,9 +33,8 @@ static void play(const struct model_type *type, const char *const *lines)
     testkit_close(script.kit);
 }
 
-static void a_new_producer_aborts_and_fences_the_old_one(void **state)
+TEST_CLAUSES("KT-01 KT-02 KT-05", a_new_producer_aborts_and_fences_the_old_one)
 {
-    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "InitProducerId a 60000 -> CONCURRENT_TRANSACTIONS",
@@ -47,9 +46,8 @@ static void a_new_producer_aborts_and_fences_the_old_one(void **state)
          "read read_uncommitted -> OK 1 2");
 }
 
-static void bad_requests_are_refused(void **state)
+TEST_CLAUSES("KT-03", bad_requests_are_refused)
 {
-    (void)state;
     PLAY(broker_model,
          "InitProducerId a 900001 -> INVALID_TRANSACTION_TIMEOUT",
          "InitProducerId - 1 -> INVALID_REQUEST",
@@ -61,9 +59,8 @@ static void bad_requests_are_refused(void **state)
          "ListTransactions 1 -> OK a");
 }
 
-static void offsets_commit_with_their_transaction(void **state)
+TEST_CLAUSES("KT-06", offsets_commit_with_their_transaction)
 {
-    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "TxnOffsetCommit a 1 0 g 0:5 -> INVALID_TXN_STATE",
@@ -77,9 +74,8 @@ static void offsets_commit_with_their_transaction(void **state)
          "OffsetFetch g 0 -> OK 0 5");
 }
 
-static void a_retried_batch_is_appended_once(void **state)
+TEST_CLAUSES("KT-07", a_retried_batch_is_appended_once)
 {
-    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "Produce a 1 0 t 0 0 k:1,k:2 -> OK 0",
@@ -87,9 +83,8 @@ static void a_retried_batch_is_appended_once(void **state)
          "read read_uncommitted -> OK 1 2");
 }
 
-static void a_commit_is_decided_before_it_is_visible(void **state)
+TEST_CLAUSES("KT-08 KT-09 KT-14 KT-22", a_commit_is_decided_before_it_is_visible)
 {
-    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "pin broker.marker late",
@@ -104,9 +99,8 @@ static void a_commit_is_decided_before_it_is_visible(void **state)
          "read read_committed -> OK 1 2");
 }
 
-static void a_flushed_transaction_times_out(void **state)
+TEST_CLAUSES("KT-10 KT-11 KT-12", a_flushed_transaction_times_out)
 {
-    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "pin broker.expiry next_scan",
@@ -117,9 +111,8 @@ static void a_flushed_transaction_times_out(void **state)
          "read read_committed");
 }
 
-static void a_rejected_batch_must_not_be_overtaken(void **state)
+TEST_CLAUSES("KT-18", a_rejected_batch_must_not_be_overtaken)
 {
-    (void)state;
     PLAY(broker_model,
          "InitProducerId a 60000 -> OK 1 0",
          "Produce a 1 0 t 0 0 k:1 -> INVALID_TXN_STATE",
@@ -134,9 +127,8 @@ static void a_rejected_batch_must_not_be_overtaken(void **state)
          "Produce a 1 0 t 0 1 k:2 -> OK 3");
 }
 
-static void an_idle_id_is_forgotten(void **state)
+TEST_CLAUSES("KT-15", an_idle_id_is_forgotten)
 {
-    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "EndTxn a 1 0 1",
@@ -147,9 +139,8 @@ static void an_idle_id_is_forgotten(void **state)
          "InitProducerId a 1 -> OK 2 0");
 }
 
-static void an_open_transaction_withholds_what_follows(void **state)
+TEST_CLAUSES("KT-16", an_open_transaction_withholds_what_follows)
 {
-    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "InitProducerId b 60000 -> OK 2 0",
@@ -163,9 +154,8 @@ static void an_open_transaction_withholds_what_follows(void **state)
          "read read_committed -> OK 1 2 4 5");
 }
 
-static void a_write_replaces_what_is_at_its_offset(void **state)
+TEST_CLAUSES("FS-01 FS-11", a_write_replaces_what_is_at_its_offset)
 {
-    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "Create d/.a -> ALREADY_EXISTS",
@@ -176,9 +166,8 @@ static void a_write_replaces_what_is_at_its_offset(void **state)
          "read all_paths -> OK 1 3 4");
 }
 
-static void a_rename_publishes_one_file(void **state)
+TEST_CLAUSES("FS-02 FS-03 FS-04 FS-06", a_rename_publishes_one_file)
 {
-    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "Create d/a",
@@ -192,9 +181,8 @@ static void a_rename_publishes_one_file(void **state)
          "read all_paths -> OK 1 2");
 }
 
-static void only_synced_lines_survive_a_power_loss(void **state)
+TEST_CLAUSES("FS-05", only_synced_lines_survive_a_power_loss)
 {
-    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "pin files.power lost",
@@ -204,9 +192,8 @@ static void only_synced_lines_survive_a_power_loss(void **state)
          "read final_names -> OK 1 2");
 }
 
-static void a_restart_may_lose_unsynced_lines(void **state)
+TEST_CLAUSES("FS-05", a_restart_may_lose_unsynced_lines)
 {
-    (void)state;
     PLAY(files_model,
          "set restart_loses 1",
          TEMPORARY_FILE,
@@ -219,9 +206,8 @@ static void a_restart_may_lose_unsynced_lines(void **state)
          "read all_paths -> OK 1 2");
 }
 
-static void only_names_in_synced_directories_survive_a_power_loss(void **state)
+TEST_CLAUSES("FS-12", only_names_in_synced_directories_survive_a_power_loss)
 {
-    (void)state;
     PLAY(files_model,
          "set restart_loses 2",
          TEMPORARY_FILE,
@@ -241,9 +227,8 @@ static void only_names_in_synced_directories_survive_a_power_loss(void **state)
          "read all_paths -> OK 1 2");
 }
 
-static void a_truncation_takes_the_lease(void **state)
+TEST_CLAUSES("FS-13", a_truncation_takes_the_lease)
 {
-    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "restart",
@@ -257,9 +242,8 @@ static void a_truncation_takes_the_lease(void **state)
          "read all_paths -> OK 1 4");
 }
 
-static void a_manifest_decides_what_its_readers_see(void **state)
+TEST_CLAUSES("FS-07", a_manifest_decides_what_its_readers_see)
 {
-    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "Rename d/.a d/a",
@@ -273,9 +257,8 @@ static void a_manifest_decides_what_its_readers_see(void **state)
          "read manifest");
 }
 
-static void a_cleaner_deletes_temporary_files(void **state)
+TEST_CLAUSES("FS-10", a_cleaner_deletes_temporary_files)
 {
-    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "pin files.cleaner deleted",
@@ -285,9 +268,8 @@ static void a_cleaner_deletes_temporary_files(void **state)
          "read all_paths");
 }
 
-static void a_copy_is_not_atomic(void **state)
+TEST_CLAUSES("FS-08", a_copy_is_not_atomic)
 {
-    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "pin files.copy half",
@@ -296,9 +278,8 @@ static void a_copy_is_not_atomic(void **state)
          "read all_paths -> OK 1 1 2");
 }
 
-static void a_prepared_branch_outlives_its_session(void **state)
+TEST_CLAUSES("XA-01 XA-02 XA-03", a_prepared_branch_outlives_its_session)
 {
-    (void)state;
     PLAY(database_model,
          PREPARED_BRANCH,
          "restart",
@@ -313,9 +294,8 @@ static void a_prepared_branch_outlives_its_session(void **state)
          "Rollback x -> NOT_FOUND");
 }
 
-static void a_heuristic_outcome_is_reported_until_forgotten(void **state)
+TEST_CLAUSES("XA-04", a_heuristic_outcome_is_reported_until_forgotten)
 {
-    (void)state;
     PLAY(database_model,
          PREPARED_BRANCH,
          "set prepared 3",
@@ -329,9 +309,8 @@ static void a_heuristic_outcome_is_reported_until_forgotten(void **state)
          "read read_committed");
 }
 
-static void a_heuristic_commit_publishes_the_rows(void **state)
+TEST_CLAUSES("XA-04", a_heuristic_commit_publishes_the_rows)
 {
-    (void)state;
     PLAY(database_model,
          PREPARED_BRANCH,
          "set prepared 4",
@@ -340,9 +319,8 @@ static void a_heuristic_commit_publishes_the_rows(void **state)
          "read read_committed -> OK 1 2");
 }
 
-static void a_sync_reports_lost_lines(void **state)
+UNIT_TEST(a_sync_reports_lost_lines)
 {
-    (void)state;
     PLAY(files_model,
          "set restart_loses 1",
          TEMPORARY_FILE,
@@ -361,9 +339,8 @@ static void a_sync_reports_lost_lines(void **state)
     "real-client", "Create d/_t/p/a", "Write d/_t/p/a 0 1,2", "Create d/b", "Write d/b 0 3",       \
         "read final_names -> OK 3"
 
-static void a_posix_rename_replaces_its_own_kind(void **state)
+TEST_CLAUSES("FS-15", a_posix_rename_replaces_its_own_kind)
 {
-    (void)state;
     PLAY(files_model,
          STAGED_DIRECTORY,
          "Rename d/_t d/b 0 1 -> ALREADY_EXISTS",
@@ -382,9 +359,8 @@ static void a_posix_rename_replaces_its_own_kind(void **state)
          "ListStatus d/x/y -> OK 0");
 }
 
-static void an_hdfs_rename_keeps_its_target(void **state)
+TEST_CLAUSES("FS-14", an_hdfs_rename_keeps_its_target)
 {
-    (void)state;
     PLAY(files_model,
          "set rename 1",
          STAGED_DIRECTORY,
@@ -400,9 +376,8 @@ static void an_hdfs_rename_keeps_its_target(void **state)
          "read final_names -> OK 1 2 3");
 }
 
-static void a_disconnect_rolls_back(void **state)
+TEST_CLAUSES("XA-05", a_disconnect_rolls_back)
 {
-    (void)state;
     PLAY(database_model,
          PREPARED_BRANCH,
          "Begin y",
@@ -415,9 +390,8 @@ static void a_disconnect_rolls_back(void **state)
          "read read_committed -> OK 4");
 }
 
-static void an_orphan_keeps_its_locks(void **state)
+TEST_CLAUSES("XA-06", an_orphan_keeps_its_locks)
 {
-    (void)state;
     PLAY(database_model,
          PREPARED_BRANCH,
          "restart",
@@ -430,9 +404,8 @@ static void an_orphan_keeps_its_locks(void **state)
          "read read_committed -> OK 5");
 }
 
-static void an_upsert_needs_a_unique_key(void **state)
+TEST_CLAUSES("XA-08 XA-09", an_upsert_needs_a_unique_key)
 {
-    (void)state;
     PLAY(database_model,
          "Upsert - t a:1,-:2",
          "Upsert - t a:3,-:2",
@@ -443,9 +416,8 @@ static void an_upsert_needs_a_unique_key(void **state)
     PLAY(database_model, "Upsert - t a:1,a:2,a:3", "read read_committed -> OK 3");
 }
 
-static void an_exhausted_epoch_gets_a_new_producer_id(void **state)
+TEST_CLAUSES("KT-04", an_exhausted_epoch_gets_a_new_producer_id)
 {
-    (void)state;
     struct script script;
     script_open(&script, &broker_model);
     const struct broker_init_request request = {.transactional_id = BYTES_LITERAL("a"),
@@ -458,9 +430,8 @@ static void an_exhausted_epoch_gets_a_new_producer_id(void **state)
     testkit_close(script.kit);
 }
 
-static void a_producer_bumps_its_own_epoch_once(void **state)
+TEST_CLAUSES("KT-19", a_producer_bumps_its_own_epoch_once)
 {
-    (void)state;
     PLAY(broker_model,
          "InitProducerId a 60000 -> OK 1 0",
          "InitProducerId a 60000 0 1 0 -> OK 1 1",
@@ -470,9 +441,8 @@ static void a_producer_bumps_its_own_epoch_once(void **state)
          "InitProducerId a 60000 0 1 1 -> PRODUCER_FENCED");
 }
 
-static void idempotence_needs_no_transaction(void **state)
+TEST_CLAUSES("KT-20 KT-21", idempotence_needs_no_transaction)
 {
-    (void)state;
     PLAY(broker_model,
          "InitProducerId - 0 1 -> OK 1 0",
          "Produce - 1 0 t 0 2147483646 k:1,k:2 -> OK 0",
@@ -489,9 +459,8 @@ static void idempotence_needs_no_transaction(void **state)
          "read read_committed -> OK 1 2 3 4 4");
 }
 
-static void a_rename_that_failed_may_have_been_done(void **state)
+TEST_CLAUSES("FS-09", a_rename_that_failed_may_have_been_done)
 {
-    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "pin files.retransmit not_found",
@@ -499,9 +468,8 @@ static void a_rename_that_failed_may_have_been_done(void **state)
          "read final_names -> OK 1 2");
 }
 
-static void a_failed_branch_is_rolled_back_in_silence(void **state)
+TEST_CLAUSES("XA-10", a_failed_branch_is_rolled_back_in_silence)
 {
-    (void)state;
     PLAY(database_model,
          PREPARED_BRANCH,
          "Begin y",
@@ -515,9 +483,8 @@ static void a_failed_branch_is_rolled_back_in_silence(void **state)
          "read read_committed");
 }
 
-static void tables_agree(void **state)
+UNIT_TEST(tables_agree)
 {
-    (void)state;
     const struct model_type *const types[] = {&broker_model, &files_model, &database_model};
     for (uint32_t i = 0; i < ARRAY_COUNT(types); i++) {
         testkit_check_tables(
@@ -535,46 +502,9 @@ static void check_fates(const struct model_type *type)
     }
 }
 
-static void every_method_can_end_with_an_unknown_outcome(void **state)
+TEST_CLAUSES("KT-13 FS-09 XA-07", every_method_can_end_with_an_unknown_outcome)
 {
-    (void)state;
     check_fates(&broker_model);
     check_fates(&files_model);
     check_fates(&database_model);
 }
-
-TEST_MAIN(targets,
-          TEST(tables_agree),
-          TEST_CLAUSES("KT-01 KT-02 KT-05", a_new_producer_aborts_and_fences_the_old_one),
-          TEST_CLAUSES("KT-03", bad_requests_are_refused),
-          TEST_CLAUSES("KT-06", offsets_commit_with_their_transaction),
-          TEST_CLAUSES("KT-07", a_retried_batch_is_appended_once),
-          TEST_CLAUSES("KT-08 KT-09 KT-14 KT-22", a_commit_is_decided_before_it_is_visible),
-          TEST_CLAUSES("KT-10 KT-11 KT-12", a_flushed_transaction_times_out),
-          TEST_CLAUSES("KT-18", a_rejected_batch_must_not_be_overtaken),
-          TEST_CLAUSES("KT-15", an_idle_id_is_forgotten),
-          TEST_CLAUSES("KT-16", an_open_transaction_withholds_what_follows),
-          TEST_CLAUSES("KT-04", an_exhausted_epoch_gets_a_new_producer_id),
-          TEST_CLAUSES("KT-19", a_producer_bumps_its_own_epoch_once),
-          TEST_CLAUSES("KT-20 KT-21", idempotence_needs_no_transaction),
-          TEST_CLAUSES("FS-01 FS-11", a_write_replaces_what_is_at_its_offset),
-          TEST_CLAUSES("FS-02 FS-03 FS-04 FS-06", a_rename_publishes_one_file),
-          TEST_CLAUSES("FS-05", only_synced_lines_survive_a_power_loss),
-          TEST_CLAUSES("FS-05", a_restart_may_lose_unsynced_lines),
-          TEST_CLAUSES("FS-12", only_names_in_synced_directories_survive_a_power_loss),
-          TEST_CLAUSES("FS-13", a_truncation_takes_the_lease),
-          TEST(a_sync_reports_lost_lines),
-          TEST_CLAUSES("FS-14", an_hdfs_rename_keeps_its_target),
-          TEST_CLAUSES("FS-15", a_posix_rename_replaces_its_own_kind),
-          TEST_CLAUSES("FS-07", a_manifest_decides_what_its_readers_see),
-          TEST_CLAUSES("FS-10", a_cleaner_deletes_temporary_files),
-          TEST_CLAUSES("FS-08", a_copy_is_not_atomic),
-          TEST_CLAUSES("FS-09", a_rename_that_failed_may_have_been_done),
-          TEST_CLAUSES("XA-01 XA-02 XA-03", a_prepared_branch_outlives_its_session),
-          TEST_CLAUSES("XA-04", a_heuristic_outcome_is_reported_until_forgotten),
-          TEST_CLAUSES("XA-04", a_heuristic_commit_publishes_the_rows),
-          TEST_CLAUSES("XA-05", a_disconnect_rolls_back),
-          TEST_CLAUSES("XA-06", an_orphan_keeps_its_locks),
-          TEST_CLAUSES("XA-08 XA-09", an_upsert_needs_a_unique_key),
-          TEST_CLAUSES("XA-10", a_failed_branch_is_rolled_back_in_silence),
-          TEST_CLAUSES("KT-13 FS-09 XA-07", every_method_can_end_with_an_unknown_outcome))

@@ -19,9 +19,8 @@ static const struct failure *no_failure(void *context)
 
 static const struct edge_watcher watcher = {.now = time_of, .draw_token = no_failure};
 
-static void a_token_lasts_as_long_as_its_response_says(void **state)
+UNIT_TEST(a_token_lasts_as_long_as_its_response_says)
 {
-    (void)state;
     struct text_pool texts = {0};
     nanos now = MS(2900);
     json_t *grant =
@@ -38,9 +37,8 @@ static void a_token_lasts_as_long_as_its_response_says(void **state)
     text_pool_fini(&texts);
 }
 
-static void other_credentials_never_expire(void **state)
+UNIT_TEST(other_credentials_never_expire)
 {
-    (void)state;
     static const char *const headers[] = {"",
                                           "Bearer a.b.c",
                                           "Bearer sinkproof-until-",
@@ -51,7 +49,3 @@ static void other_credentials_never_expire(void **state)
         assert_false(token_has_expired(bytes_of_text(headers[i]), &watcher, &now));
     }
 }
-
-TEST_MAIN(tokens,
-          TEST(a_token_lasts_as_long_as_its_response_says),
-          TEST(other_credentials_never_expire))

@@ -4,9 +4,8 @@
 #include "sinks/base/test.h"
 #include "sinks/port/bigquery.h"
 
-static void a_message_names_the_resource_as_its_service_does(void **state)
+UNIT_TEST(a_message_names_the_resource_as_its_service_does)
 {
-    (void)state;
     struct text_pool texts = {0};
     const char *table = "projects/shop/datasets/{1}/tables/fares";
     assert_string_equal(
@@ -18,5 +17,3 @@ static void a_message_names_the_resource_as_its_service_does(void **state)
     assert_string_equal(text_copy(&texts, wording_fill(&texts, "{1}:{3}.", "projects/p")), "p:.");
     text_pool_fini(&texts);
 }
-
-TEST_MAIN(wording, cmocka_unit_test(a_message_names_the_resource_as_its_service_does))

@@ -24,9 +24,8 @@ static const struct options_rule rule = {
     .arguments = "SCENARIO...",
 };
 
-static void options_and_arguments_may_mix(void **state)
+UNIT_TEST(options_and_arguments_may_mix)
 {
-    (void)state;
     const char *words[] = {"a", "--seeds", "3-9", "--jobs=4", "b", "--quick", "--shard", "2/3"};
     struct options options;
     char message[OPTION_MESSAGE_SIZE];
@@ -42,9 +41,8 @@ static void options_and_arguments_may_mix(void **state)
     assert_false(option_is_given(&options, OPTION_TRACE));
 }
 
-static void what_is_not_given_has_its_default(void **state)
+UNIT_TEST(what_is_not_given_has_its_default)
 {
-    (void)state;
     const char *words[] = {"a"};
     struct options options;
     char message[OPTION_MESSAGE_SIZE];
@@ -57,9 +55,8 @@ static void what_is_not_given_has_its_default(void **state)
     assert_null(options.json);
 }
 
-static void one_allowed_processor_gives_one_job(void **state)
+UNIT_TEST(one_allowed_processor_gives_one_job)
 {
-    (void)state;
     const char *words[] = {"a"};
     struct options options;
     char message[OPTION_MESSAGE_SIZE];
@@ -74,9 +71,8 @@ static void one_allowed_processor_gives_one_job(void **state)
     assert_int_equal(options.jobs, 1);
 }
 
-static void behind_two_dashes_all_words_are_arguments(void **state)
+UNIT_TEST(behind_two_dashes_all_words_are_arguments)
 {
-    (void)state;
     const char *words[] = {"--", "--seeds"};
     struct options options;
     char message[OPTION_MESSAGE_SIZE];
@@ -87,9 +83,8 @@ static void behind_two_dashes_all_words_are_arguments(void **state)
 
 /* Goal: every refusal names argument, value and what is allowed, in one line. Method: one bad
  * command line per kind of mistake, with what its message must hold. */
-static void bad_usage_gets_one_line_that_says_what_is_allowed(void **state)
+UNIT_TEST(bad_usage_gets_one_line_that_says_what_is_allowed)
 {
-    (void)state;
     static const struct {
         const char *words[4];
         const char *parts[3];
@@ -130,9 +125,8 @@ static void bad_usage_gets_one_line_that_says_what_is_allowed(void **state)
     }
 }
 
-static void a_long_word_does_not_break_the_message(void **state)
+UNIT_TEST(a_long_word_does_not_break_the_message)
 {
-    (void)state;
     char word[2000];
     const char *words[] = {"a", word};
     struct options options;
@@ -144,11 +138,3 @@ static void a_long_word_does_not_break_the_message(void **state)
     assert_int_equal(options_parse(&rule, words, 2, &options, message), ERR_INVALID);
     assert_true(strlen(message) < OPTION_MESSAGE_SIZE);
 }
-
-TEST_MAIN(options,
-          TEST(options_and_arguments_may_mix),
-          TEST(what_is_not_given_has_its_default),
-          TEST(one_allowed_processor_gives_one_job),
-          TEST(behind_two_dashes_all_words_are_arguments),
-          TEST(bad_usage_gets_one_line_that_says_what_is_allowed),
-          TEST(a_long_word_does_not_break_the_message))

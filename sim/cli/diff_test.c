@@ -19,7 +19,7 @@ static void build_pair(struct workshop *workshop, const char *old, const char *n
 
 /* Goal: the first event that differs is named, with both lines, the choice before it, and commands
  * that show it. Method: a sink that answers barriers early; run the commands that are printed. */
-static void a_changed_sink_is_found_at_its_first_event(void **state)
+TEST_IN_WORKSHOP(a_changed_sink_is_found_at_its_first_event)
 {
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -41,7 +41,7 @@ static void a_changed_sink_is_found_at_its_first_event(void **state)
 
 /* Goal: a difference that no journal entry shows is told as such. Method: a pause without a window,
  * in which nothing is drawn. */
-static void a_difference_within_is_told_as_such(void **state)
+TEST_IN_WORKSHOP(a_difference_within_is_told_as_such)
 {
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -53,7 +53,7 @@ static void a_difference_within_is_told_as_such(void **state)
 }
 
 /* Goal: a side that crashes differs where it does. */
-static void a_crash_differs_where_it_happens(void **state)
+TEST_IN_WORKSHOP(a_crash_differs_where_it_happens)
 {
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -63,7 +63,7 @@ static void a_crash_differs_where_it_happens(void **state)
     workshop_says(workshop, " crash signal ");
 }
 
-static void the_same_comes_out_the_same(void **state)
+TEST_IN_WORKSHOP(the_same_comes_out_the_same)
 {
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -77,7 +77,7 @@ static void the_same_comes_out_the_same(void **state)
 
 /* Goal: another build is told from this one, at an event of the run. Method: two seeds pose as two
  * builds, by a program that passes all on to the binary but the seeds, which it shifts by one. */
-static void another_build_is_told_from_this_one(void **state)
+TEST_IN_WORKSHOP(another_build_is_told_from_this_one)
 {
     struct workshop *workshop = *state;
     workshop_write(workshop,
@@ -100,7 +100,7 @@ static void another_build_is_told_from_this_one(void **state)
     workshop_says(workshop, "./build replay cloudtasks/exactly-once-small --seed 1 ");
 }
 
-static void bad_usage_is_status_2(void **state)
+TEST_IN_WORKSHOP(bad_usage_is_status_2)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$SINKPROOF\" diff cloudtasks/exactly-once-small", 2);
@@ -112,11 +112,3 @@ static void bad_usage_is_status_2(void **state)
     workshop_must(workshop, "\"$SINKPROOF\" diff none --with \"$SINKPROOF\"", 2);
     workshop_says(workshop, "no such scenario");
 }
-
-TEST_MAIN(diff,
-          WORKSHOP_TEST(a_changed_sink_is_found_at_its_first_event),
-          WORKSHOP_TEST(a_difference_within_is_told_as_such),
-          WORKSHOP_TEST(a_crash_differs_where_it_happens),
-          WORKSHOP_TEST(the_same_comes_out_the_same),
-          WORKSHOP_TEST(another_build_is_told_from_this_one),
-          WORKSHOP_TEST(bad_usage_is_status_2))

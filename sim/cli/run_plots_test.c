@@ -29,7 +29,7 @@ static void assert_table(struct workshop *workshop, const char *table, const cha
 /* Goal: the figures are those of the sinks. Method: an eager sink's record is visible a link's delay
  * after it came, whatever the interval; a staged one waits for its checkpoint, half an interval in the
  * middle. */
-static void latency_follows_the_interval_of_a_staged_sink_only(void **state)
+TEST_IN_WORKSHOP(latency_follows_the_interval_of_a_staged_sink_only)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -50,7 +50,7 @@ static void latency_follows_the_interval_of_a_staged_sink_only(void **state)
 
 /* Goal: with more requests in flight more is written through, until all that is offered is; and a hot
  * key costs. */
-static void throughput_grows_with_concurrency_and_falls_with_a_hot_key(void **state)
+TEST_IN_WORKSHOP(throughput_grows_with_concurrency_and_falls_with_a_hot_key)
 {
     struct workshop *workshop = *state;
     workshop_must(
@@ -62,7 +62,7 @@ static void throughput_grows_with_concurrency_and_falls_with_a_hot_key(void **st
                  " && first[1] > 2 * first[2] && first[2] > first[3] ? \"good\" : \"bad\") }");
 }
 
-static void a_share_of_records_grows_to_all_of_them(void **state)
+TEST_IN_WORKSHOP(a_share_of_records_grows_to_all_of_them)
 {
     struct workshop *workshop = *state;
     workshop_must(
@@ -79,7 +79,7 @@ static void a_share_of_records_grows_to_all_of_them(void **state)
                  " END { print (!bad && y[1] > 10 && y[2] > 10 ? \"good\" : \"bad\") }");
 }
 
-static void tables_are_the_same_bytes_whatever_the_jobs(void **state)
+TEST_IN_WORKSHOP(tables_are_the_same_bytes_whatever_the_jobs)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -90,7 +90,7 @@ static void tables_are_the_same_bytes_whatever_the_jobs(void **state)
 }
 
 /* Goal: a run that crashes shows its outage, and all records in the end. */
-static void a_recovery_shows_the_outage_and_comes_to_its_end(void **state)
+TEST_IN_WORKSHOP(a_recovery_shows_the_outage_and_comes_to_its_end)
 {
     struct workshop *workshop = *state;
     workshop_must(
@@ -106,7 +106,7 @@ static void a_recovery_shows_the_outage_and_comes_to_its_end(void **state)
                  " END { print (last == 0 && most > 1000000000 ? \"good\" : \"bad\") }");
 }
 
-static void what_a_scenario_has_no_place_for_is_told(void **state)
+TEST_IN_WORKSHOP(what_a_scenario_has_no_place_for_is_told)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -123,7 +123,7 @@ static void what_a_scenario_has_no_place_for_is_told(void **state)
                  " END { print (n == 7 && !bad ? \"good\" : \"bad\") }");
 }
 
-static void a_folder_that_cannot_be_made_is_status_2(void **state)
+TEST_IN_WORKSHOP(a_folder_that_cannot_be_made_is_status_2)
 {
     struct workshop *workshop = *state;
     workshop_write(workshop, "file", "");
@@ -132,7 +132,7 @@ static void a_folder_that_cannot_be_made_is_status_2(void **state)
 }
 
 /* Goal: where gnuplot is, it draws without a word. */
-static void gnuplot_draws_where_it_is_there(void **state)
+TEST_IN_WORKSHOP(gnuplot_draws_where_it_is_there)
 {
     struct workshop *workshop = *state;
     if (workshop_run(workshop, "command -v gnuplot") != 0) {
@@ -147,13 +147,3 @@ static void gnuplot_draws_where_it_is_there(void **state)
                   0);
     assert_string_equal(workshop->output, "");
 }
-
-TEST_MAIN(plots,
-          WORKSHOP_TEST(latency_follows_the_interval_of_a_staged_sink_only),
-          WORKSHOP_TEST(throughput_grows_with_concurrency_and_falls_with_a_hot_key),
-          WORKSHOP_TEST(a_share_of_records_grows_to_all_of_them),
-          WORKSHOP_TEST(tables_are_the_same_bytes_whatever_the_jobs),
-          WORKSHOP_TEST(a_recovery_shows_the_outage_and_comes_to_its_end),
-          WORKSHOP_TEST(what_a_scenario_has_no_place_for_is_told),
-          WORKSHOP_TEST(a_folder_that_cannot_be_made_is_status_2),
-          WORKSHOP_TEST(gnuplot_draws_where_it_is_there))

@@ -25,9 +25,8 @@ static void teardown(struct arena *arena)
     free(arena->memory);
 }
 
-static void what_is_taken_is_aligned_and_does_not_overlap(void **state)
+UNIT_TEST(what_is_taken_is_aligned_and_does_not_overlap)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const uint8_t *end = arena.memory;
@@ -41,9 +40,8 @@ static void what_is_taken_is_aligned_and_does_not_overlap(void **state)
     teardown(&arena);
 }
 
-static void zeroed_memory_is_zero(void **state)
+UNIT_TEST(zeroed_memory_is_zero)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const uint8_t *memory = arena_take_zeroed(&arena, 1000);
@@ -53,9 +51,8 @@ static void zeroed_memory_is_zero(void **state)
     teardown(&arena);
 }
 
-static void all_of_the_headroom_can_be_taken_and_no_byte_more(void **state)
+UNIT_TEST(all_of_the_headroom_can_be_taken_and_no_byte_more)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     memset(arena_take(&arena, CAPACITY - 16), 1, CAPACITY - 16);
@@ -65,9 +62,8 @@ static void all_of_the_headroom_can_be_taken_and_no_byte_more(void **state)
     teardown(&arena);
 }
 
-static void a_size_that_wraps_when_rounded_does_not_fit(void **state)
+UNIT_TEST(a_size_that_wraps_when_rounded_does_not_fit)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     expect_check_failure((void)arena_take(&arena, SIZE_MAX));
@@ -78,9 +74,8 @@ static void a_size_that_wraps_when_rounded_does_not_fit(void **state)
 }
 
 /* At every capacity that is not a multiple of the alignment the rest stays unused. */
-static void an_odd_capacity_is_never_passed(void **state)
+UNIT_TEST(an_odd_capacity_is_never_passed)
 {
-    (void)state;
     for (size_t capacity = 0; capacity < 64; capacity++) {
         struct arena arena;
         setup(&arena, capacity + 1, capacity + 1);
@@ -93,9 +88,8 @@ static void an_odd_capacity_is_never_passed(void **state)
     }
 }
 
-static void try_take_stops_at_the_soft_cap(void **state)
+UNIT_TEST(try_take_stops_at_the_soft_cap)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     assert_non_null(arena_try_take(&arena, SOFT_CAP - 16));
@@ -106,9 +100,8 @@ static void try_take_stops_at_the_soft_cap(void **state)
     teardown(&arena);
 }
 
-static void the_arena_is_over_only_past_the_soft_cap(void **state)
+UNIT_TEST(the_arena_is_over_only_past_the_soft_cap)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     (void)arena_take(&arena, SOFT_CAP);
@@ -119,9 +112,8 @@ static void the_arena_is_over_only_past_the_soft_cap(void **state)
     teardown(&arena);
 }
 
-static void what_is_reserved_counts_towards_the_soft_cap_only(void **state)
+UNIT_TEST(what_is_reserved_counts_towards_the_soft_cap_only)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     arena_reserve(&arena, SOFT_CAP - 17); /* counts as SOFT_CAP - 16 */
@@ -137,9 +129,8 @@ static void what_is_reserved_counts_towards_the_soft_cap_only(void **state)
     teardown(&arena);
 }
 
-static void reset_hands_out_the_same_memory_again(void **state)
+UNIT_TEST(reset_hands_out_the_same_memory_again)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     void *first = arena_take(&arena, 100);
@@ -151,9 +142,8 @@ static void reset_hands_out_the_same_memory_again(void **state)
     teardown(&arena);
 }
 
-static void the_high_water_mark_survives_reset(void **state)
+UNIT_TEST(the_high_water_mark_survives_reset)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     (void)arena_take(&arena, 1000);
@@ -164,9 +154,8 @@ static void the_high_water_mark_survives_reset(void **state)
     teardown(&arena);
 }
 
-static void recycled_memory_comes_back_last_in_first_out(void **state)
+UNIT_TEST(recycled_memory_comes_back_last_in_first_out)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     void *a = arena_take_recycled(&arena, 40);
@@ -181,9 +170,8 @@ static void recycled_memory_comes_back_last_in_first_out(void **state)
 }
 
 /* Each size must get a block of the least class that holds it: measured by the bump pointer. */
-static void classes_are_powers_of_two_and_their_halves(void **state)
+UNIT_TEST(classes_are_powers_of_two_and_their_halves)
 {
-    (void)state;
     static const size_t classes[] = {
         16, 32, 48, 64, 96, 128, 192, 256, 384, 512, 768, 1024, 1536, 2048, 3072, 4096, 6144, 8192};
     struct arena arena;
@@ -198,9 +186,8 @@ static void classes_are_powers_of_two_and_their_halves(void **state)
     teardown(&arena);
 }
 
-static void the_greatest_class_is_the_last_one(void **state)
+UNIT_TEST(the_greatest_class_is_the_last_one)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const struct allocator allocator = arena_allocator(&arena);
@@ -212,9 +199,8 @@ static void the_greatest_class_is_the_last_one(void **state)
     teardown(&arena);
 }
 
-static void giving_back_foreign_memory_is_a_check(void **state)
+UNIT_TEST(giving_back_foreign_memory_is_a_check)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     uint8_t *memory = arena_take_recycled(&arena, 64);
@@ -235,9 +221,8 @@ struct block {
 };
 
 /* Fill each block with its own byte; a block that overlaps another would change it. */
-static void live_blocks_never_overlap_under_random_operations(void **state)
+UNIT_TEST(live_blocks_never_overlap_under_random_operations)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, 1 << 20, 1 << 20);
     struct block blocks[BLOCK_COUNT] = {{0}};
@@ -260,9 +245,8 @@ static void live_blocks_never_overlap_under_random_operations(void **state)
     teardown(&arena);
 }
 
-static void the_allocator_counts_bytes_outstanding(void **state)
+UNIT_TEST(the_allocator_counts_bytes_outstanding)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const struct allocator allocator = arena_allocator(&arena);
@@ -277,9 +261,8 @@ static void the_allocator_counts_bytes_outstanding(void **state)
     teardown(&arena);
 }
 
-static void the_allocator_gives_null_at_the_soft_cap_and_then_what_is_given_back(void **state)
+UNIT_TEST(the_allocator_gives_null_at_the_soft_cap_and_then_what_is_given_back)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const struct allocator allocator = arena_allocator(&arena);
@@ -296,9 +279,8 @@ static void the_allocator_gives_null_at_the_soft_cap_and_then_what_is_given_back
     teardown(&arena);
 }
 
-static void exactly_the_nth_allocation_fails(void **state)
+UNIT_TEST(exactly_the_nth_allocation_fails)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const struct allocator allocator = arena_allocator(&arena);
@@ -312,9 +294,8 @@ static void exactly_the_nth_allocation_fails(void **state)
     teardown(&arena);
 }
 
-static void reset_closes_the_account_of_the_allocator(void **state)
+UNIT_TEST(reset_closes_the_account_of_the_allocator)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const struct allocator allocator = arena_allocator(&arena);
@@ -327,9 +308,8 @@ static void reset_closes_the_account_of_the_allocator(void **state)
     teardown(&arena);
 }
 
-static void giving_back_more_than_is_outstanding_is_a_check(void **state)
+UNIT_TEST(giving_back_more_than_is_outstanding_is_a_check)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const struct allocator allocator = arena_allocator(&arena);
@@ -340,9 +320,8 @@ static void giving_back_more_than_is_outstanding_is_a_check(void **state)
     teardown(&arena);
 }
 
-static void misaligned_memory_or_a_cap_past_the_capacity_is_a_check(void **state)
+UNIT_TEST(misaligned_memory_or_a_cap_past_the_capacity_is_a_check)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     struct arena other;
@@ -351,9 +330,8 @@ static void misaligned_memory_or_a_cap_past_the_capacity_is_a_check(void **state
     teardown(&arena);
 }
 
-static void an_array_keeps_its_items_as_it_grows(void **state)
+UNIT_TEST(an_array_keeps_its_items_as_it_grows)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, 1 << 16, 1 << 16);
     struct arena_array array = {0};
@@ -371,9 +349,8 @@ static void an_array_keeps_its_items_as_it_grows(void **state)
     teardown(&arena);
 }
 
-static void an_item_that_nobody_asked_for_is_not_found(void **state)
+UNIT_TEST(an_item_that_nobody_asked_for_is_not_found)
 {
-    (void)state;
     struct arena arena;
     setup(&arena, 1 << 16, 1 << 16);
     struct arena_array array = {0};
@@ -384,28 +361,3 @@ static void an_item_that_nobody_asked_for_is_not_found(void **state)
     assert_null(arena_array_find(&array, UINT32_MAX, 8));
     teardown(&arena);
 }
-
-TEST_MAIN(arena,
-          TEST(what_is_taken_is_aligned_and_does_not_overlap),
-          TEST(zeroed_memory_is_zero),
-          TEST(all_of_the_headroom_can_be_taken_and_no_byte_more),
-          TEST(a_size_that_wraps_when_rounded_does_not_fit),
-          TEST(an_odd_capacity_is_never_passed),
-          TEST(try_take_stops_at_the_soft_cap),
-          TEST(the_arena_is_over_only_past_the_soft_cap),
-          TEST(what_is_reserved_counts_towards_the_soft_cap_only),
-          TEST(reset_hands_out_the_same_memory_again),
-          TEST(the_high_water_mark_survives_reset),
-          TEST(recycled_memory_comes_back_last_in_first_out),
-          TEST(classes_are_powers_of_two_and_their_halves),
-          TEST(the_greatest_class_is_the_last_one),
-          TEST(giving_back_foreign_memory_is_a_check),
-          TEST(live_blocks_never_overlap_under_random_operations),
-          TEST(the_allocator_counts_bytes_outstanding),
-          TEST(the_allocator_gives_null_at_the_soft_cap_and_then_what_is_given_back),
-          TEST(exactly_the_nth_allocation_fails),
-          TEST(reset_closes_the_account_of_the_allocator),
-          TEST(giving_back_more_than_is_outstanding_is_a_check),
-          TEST(misaligned_memory_or_a_cap_past_the_capacity_is_a_check),
-          TEST(an_array_keeps_its_items_as_it_grows),
-          TEST(an_item_that_nobody_asked_for_is_not_found))

@@ -5,9 +5,8 @@
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
-static void a_true_clock_starts_in_2026_and_runs_with_virtual_time(void **state)
+UNIT_TEST(a_true_clock_starts_in_2026_and_runs_with_virtual_time)
 {
-    (void)state;
     struct clock clock;
     clock_init(&clock);
     assert_int_equal(clock_wall(&clock, 0), UINT64_C(1767225600000000000));
@@ -16,9 +15,8 @@ static void a_true_clock_starts_in_2026_and_runs_with_virtual_time(void **state)
     assert_int_equal(clock_error_now(&clock, DAYS(1)), 0);
 }
 
-static void jumps_add_up_and_go_both_ways(void **state)
+UNIT_TEST(jumps_add_up_and_go_both_ways)
 {
-    (void)state;
     struct clock clock;
     clock_init(&clock);
     clock_jump(&clock, 100, 500);
@@ -27,9 +25,8 @@ static void jumps_add_up_and_go_both_ways(void **state)
     assert_int_equal(clock_wall(&clock, 300), CLOCK_BASE + 300 - 1000);
 }
 
-static void drift_is_exact_and_rounds_down(void **state)
+UNIT_TEST(drift_is_exact_and_rounds_down)
 {
-    (void)state;
     struct clock clock;
     clock_init(&clock);
     clock_drift(&clock, 0, 1);
@@ -43,9 +40,8 @@ static void drift_is_exact_and_rounds_down(void **state)
     assert_int_equal(clock_wall(&clock, 1000001), CLOCK_BASE + 999999);
 }
 
-static void what_drifted_stays_when_the_drift_changes(void **state)
+UNIT_TEST(what_drifted_stays_when_the_drift_changes)
 {
-    (void)state;
     struct clock clock;
     clock_init(&clock);
     clock_drift(&clock, 0, 200);
@@ -57,9 +53,8 @@ static void what_drifted_stays_when_the_drift_changes(void **state)
 }
 
 /* However often the drift is set anew to the same, nothing is lost to rounding. */
-static void changes_lose_no_fraction_of_a_nanosecond(void **state)
+UNIT_TEST(changes_lose_no_fraction_of_a_nanosecond)
 {
-    (void)state;
     struct clock once;
     struct clock often;
     clock_init(&once);
@@ -75,9 +70,8 @@ static void changes_lose_no_fraction_of_a_nanosecond(void **state)
     assert_int_equal(clock_wall(&often, DAYS(9)), clock_wall(&once, DAYS(9)));
 }
 
-static void a_clock_with_a_slow_drift_never_runs_backwards(void **state)
+UNIT_TEST(a_clock_with_a_slow_drift_never_runs_backwards)
 {
-    (void)state;
     struct clock clock;
     clock_init(&clock);
     clock_drift(&clock, 0, -CLOCK_DRIFT_MAX);
@@ -88,9 +82,8 @@ static void a_clock_with_a_slow_drift_never_runs_backwards(void **state)
     }
 }
 
-static void wall_time_saturates_at_both_ends(void **state)
+UNIT_TEST(wall_time_saturates_at_both_ends)
 {
-    (void)state;
     struct clock clock;
     clock_init(&clock);
     clock_jump(&clock, 0, INT64_MIN);
@@ -110,9 +103,8 @@ static void wall_time_saturates_at_both_ends(void **state)
                      (TIME_NEVER - 1) / 1000 + ((TIME_NEVER - 1) % 1000 != 0));
 }
 
-static void the_largest_error_is_remembered(void **state)
+UNIT_TEST(the_largest_error_is_remembered)
 {
-    (void)state;
     struct clock clock;
     clock_init(&clock);
     clock_jump(&clock, 0, -300);
@@ -126,9 +118,8 @@ static void the_largest_error_is_remembered(void **state)
     assert_int_equal(clock_error_now(&clock, SECONDS(5) + 20), 4000);
 }
 
-static void a_drift_out_of_range_or_a_step_back_in_time_is_a_check(void **state)
+UNIT_TEST(a_drift_out_of_range_or_a_step_back_in_time_is_a_check)
 {
-    (void)state;
     struct clock clock;
     clock_init(&clock);
     expect_check_failure(clock_drift(&clock, 0, CLOCK_DRIFT_MAX + 1));
@@ -136,14 +127,3 @@ static void a_drift_out_of_range_or_a_step_back_in_time_is_a_check(void **state)
     clock_jump(&clock, 10, 1);
     expect_check_failure((void)clock_wall(&clock, 9));
 }
-
-TEST_MAIN(clock,
-          TEST(a_true_clock_starts_in_2026_and_runs_with_virtual_time),
-          TEST(jumps_add_up_and_go_both_ways),
-          TEST(drift_is_exact_and_rounds_down),
-          TEST(what_drifted_stays_when_the_drift_changes),
-          TEST(changes_lose_no_fraction_of_a_nanosecond),
-          TEST(a_clock_with_a_slow_drift_never_runs_backwards),
-          TEST(wall_time_saturates_at_both_ends),
-          TEST(the_largest_error_is_remembered),
-          TEST(a_drift_out_of_range_or_a_step_back_in_time_is_a_check))

@@ -52,9 +52,8 @@ static struct tape keep_tape(void)
 }
 
 /* Goal: a run depends on nothing but its seed. Method: twice, over memory filled differently. */
-static void a_seed_gives_the_same_digest_over_any_memory(void **state)
+UNIT_TEST(a_seed_gives_the_same_digest_over_any_memory)
 {
-    (void)state;
     for (uint32_t seed = 0; seed < SEED_COUNT; seed++) {
         prepare_any(seed);
         toy.request.fill_on = true;
@@ -70,9 +69,8 @@ static void a_seed_gives_the_same_digest_over_any_memory(void **state)
     }
 }
 
-static void different_seeds_give_different_runs(void **state)
+UNIT_TEST(different_seeds_give_different_runs)
 {
-    (void)state;
     prepare_any(3);
     toy_run_seed(&toy, 1);
     uint64_t digest = toy.result.digest;
@@ -88,9 +86,8 @@ static uint64_t another_digest(const void *state)
 
 /* Goal: a sink whose state differs is seen though it does the same. Method: only its digest is
  * another, in a run without a choice. */
-static void the_state_in_which_a_half_ends_is_part_of_the_digest(void **state)
+UNIT_TEST(the_state_in_which_a_half_ends_is_part_of_the_digest)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 4, 1);
     toy_run(&toy);
     const uint64_t digest = toy.result.digest;
@@ -106,9 +103,8 @@ static void the_state_in_which_a_half_ends_is_part_of_the_digest(void **state)
 }
 
 /* Goal: the tape says all. Method: each seed's tape, replayed, gives the same digest and tape. */
-static void the_tape_of_a_run_replays_it(void **state)
+UNIT_TEST(the_tape_of_a_run_replays_it)
 {
-    (void)state;
     for (uint32_t seed = 0; seed < SEED_COUNT; seed++) {
         prepare_any(seed);
         toy_run_seed(&toy, seed);
@@ -123,9 +119,8 @@ static void the_tape_of_a_run_replays_it(void **state)
     }
 }
 
-static void the_calm_run_is_the_empty_tape(void **state)
+UNIT_TEST(the_calm_run_is_the_empty_tape)
 {
-    (void)state;
     for (uint32_t number = 0; number < 12; number++) {
         prepare_any(number);
         toy_run(&toy);
@@ -219,9 +214,8 @@ static void fail_behind_a_barrier(uint32_t seed)
 }
 
 /* Goal: no outcome of the engine's menus is dead. */
-static void every_outcome_of_the_engine_is_reached(void **state)
+UNIT_TEST(every_outcome_of_the_engine_is_reached)
 {
-    (void)state;
     assert_true(engine_site_count <= ARRAY_COUNT(taken));
     memset(taken, 0, sizeof(taken));
     for (uint32_t seed = 0; seed < 2000; seed++) {
@@ -274,9 +268,8 @@ static void every_outcome_of_the_engine_is_reached(void **state)
 }
 
 /* Goal: what the engine promises with faults of all kinds: nothing is lost. */
-static void no_seed_loses_a_record(void **state)
+UNIT_TEST(no_seed_loses_a_record)
 {
-    (void)state;
     static const struct oracle_type *const judges[] = {&oracle_checkpoint_durable,
                                                        &oracle_at_least_once,
                                                        &oracle_staged_silence,
@@ -305,9 +298,8 @@ static void no_seed_loses_a_record(void **state)
 
 /* --- ends -------------------------------------------------------------------------------------- */
 
-static void work_that_is_not_done_by_the_deadline_is_stuck(void **state)
+UNIT_TEST(work_that_is_not_done_by_the_deadline_is_stuck)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 30, 1);
     toy.config.safety_bound = SECONDS(10);
     toy.config.facts.liveness_bound = SECONDS(20);
@@ -317,9 +309,8 @@ static void work_that_is_not_done_by_the_deadline_is_stuck(void **state)
     assert_true(toy.result.ended_at == SECONDS(30));
 }
 
-static void a_used_up_limit_is_a_verdict(void **state)
+UNIT_TEST(a_used_up_limit_is_a_verdict)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy.config.events_max = 100;
     toy_run(&toy);
@@ -343,9 +334,8 @@ static void a_used_up_limit_is_a_verdict(void **state)
 }
 
 /* Goal: at a limit nothing that was not violated counts as judged. */
-static void a_limit_leaves_oracles_inconclusive(void **state)
+UNIT_TEST(a_limit_leaves_oracles_inconclusive)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy.config.events_max = 100;
     toy.config.oracles[0] = &oracle_at_least_once;
@@ -355,9 +345,8 @@ static void a_limit_leaves_oracles_inconclusive(void **state)
     assert_int_equal(toy.result.inconclusive, 1);
 }
 
-static void a_run_can_stop_before_an_event(void **state)
+UNIT_TEST(a_run_can_stop_before_an_event)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy.request.until_event = 50;
     toy_run(&toy);
@@ -372,10 +361,9 @@ static void count_call(void *context)
 
 /* Goal: a debugger may look at a run on its way without changing it. Method: the same run with a call
  * before its 50th event and without. */
-static void a_run_can_be_looked_at_before_an_event(void **state)
+UNIT_TEST(a_run_can_be_looked_at_before_an_event)
 {
     uint32_t calls = 0;
-    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy_run(&toy);
     const uint64_t digest = toy.result.digest;
@@ -388,9 +376,8 @@ static void a_run_can_be_looked_at_before_an_event(void **state)
     assert_true(toy.result.digest == digest);
 }
 
-static void a_run_without_anything_is_vacuous(void **state)
+UNIT_TEST(a_run_without_anything_is_vacuous)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 0, 1);
     toy.config.job.checkpointing = false;
     toy_run(&toy);
@@ -407,9 +394,8 @@ static enum err refuse(const struct sink_option_value *options,
     return ERR_INVALID;
 }
 
-static void a_refused_configuration_is_a_verdict(void **state)
+UNIT_TEST(a_refused_configuration_is_a_verdict)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 5, 1);
     struct sink_type refusing = *toy.config.job.sink;
     refusing.validate = refuse;
@@ -422,9 +408,8 @@ static void a_refused_configuration_is_a_verdict(void **state)
 /* Goal: what has left a sink takes effect before the end checks, though the job is done before it
  * does. Method: the last request is applied after its caller gave up and sent it again; nothing else
  * keeps the run going. */
-static void effects_on_their_way_land_before_the_end(void **state)
+UNIT_TEST(effects_on_their_way_land_before_the_end)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 5, 1);
     toy.config.job.checkpointing = false;
     toy.config.job.bounded = false;
@@ -475,9 +460,8 @@ static uint64_t busy_digest(const void *state)
     return *left;
 }
 
-static void a_service_that_has_work_left_is_waited_for(void **state)
+UNIT_TEST(a_service_that_has_work_left_is_waited_for)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 5, 1);
     struct model_type busy = *toy.config.services[0].type;
     busy.state_size = sizeof(uint32_t);
@@ -493,9 +477,8 @@ static void a_service_that_has_work_left_is_waited_for(void **state)
 }
 
 /* Goal: after heal no fault fires. Method: everything may happen until then. */
-static void nothing_is_injected_after_heal(void **state)
+UNIT_TEST(nothing_is_injected_after_heal)
 {
-    (void)state;
     for (uint32_t seed = 0; seed < SEED_COUNT; seed++) {
         prepare_any(seed);
         toy.config.safety_bound = MS(300);
@@ -507,9 +490,8 @@ static void nothing_is_injected_after_heal(void **state)
     }
 }
 
-static void no_allocation_fails_after_heal(void **state)
+UNIT_TEST(no_allocation_fails_after_heal)
 {
-    (void)state;
     uint32_t failures = 0;
     for (uint32_t nth = 1; nth < 100; nth++) {
         prepare_any(1);
@@ -525,9 +507,8 @@ static void no_allocation_fails_after_heal(void **state)
 }
 
 /* Goal: a fault that hits does not end up as a failed CHECK. Method: an allocation fails as well. */
-static void faults_and_failing_allocations_mix(void **state)
+UNIT_TEST(faults_and_failing_allocations_mix)
 {
-    (void)state;
     for (uint32_t seed = 0; seed < SEED_COUNT; seed++) {
         prepare_any(seed);
         toy.request.allocation_fails_at = 1 + seed % 97;
@@ -536,24 +517,3 @@ static void faults_and_failing_allocations_mix(void **state)
         assert_int_equal(toy_count(&toy, (struct journal_entry){.kind = HOST_CONTRACT}), 0);
     }
 }
-
-TEST_MAIN(run,
-          TEST(a_seed_gives_the_same_digest_over_any_memory),
-          TEST(different_seeds_give_different_runs),
-          TEST(the_state_in_which_a_half_ends_is_part_of_the_digest),
-          TEST(the_tape_of_a_run_replays_it),
-          TEST(the_calm_run_is_the_empty_tape),
-          TEST(every_outcome_of_the_engine_is_reached),
-          TEST(no_seed_loses_a_record),
-          TEST(work_that_is_not_done_by_the_deadline_is_stuck),
-          TEST(a_used_up_limit_is_a_verdict),
-          TEST(a_limit_leaves_oracles_inconclusive),
-          TEST(a_run_can_stop_before_an_event),
-          TEST(a_run_can_be_looked_at_before_an_event),
-          TEST(a_run_without_anything_is_vacuous),
-          TEST(a_refused_configuration_is_a_verdict),
-          TEST(effects_on_their_way_land_before_the_end),
-          TEST(a_service_that_has_work_left_is_waited_for),
-          TEST(nothing_is_injected_after_heal),
-          TEST(no_allocation_fails_after_heal),
-          TEST(faults_and_failing_allocations_mix))

@@ -14,9 +14,8 @@ static uint64_t digest_of(const uint64_t fields[5])
 }
 
 /* Change each field in each of its bits, and swap fields. */
-static void every_bit_of_an_event_moves_the_digest(void **state)
+UNIT_TEST(every_bit_of_an_event_moves_the_digest)
 {
-    (void)state;
     static const uint32_t widths[5] = {4, 64, 32, 64, 64};
     const uint64_t base[5] = {TRACE_STATE, 1000, 3, 7, 9};
     const uint64_t expected = digest_of(base);
@@ -33,9 +32,8 @@ static void every_bit_of_an_event_moves_the_digest(void **state)
     assert_true(digest_of((const uint64_t[]){TRACE_STATE, 7, 3, 1000, 9}) != expected);
 }
 
-static void the_order_of_events_moves_the_digest(void **state)
+UNIT_TEST(the_order_of_events_moves_the_digest)
 {
-    (void)state;
     struct trace forth = {0};
     struct trace back = {0};
     trace_fold(&forth, TRACE_STATE, 0, 0, 1, 0);
@@ -46,17 +44,11 @@ static void the_order_of_events_moves_the_digest(void **state)
 }
 
 /* A golden value, so that another build that folds differently is seen here first. */
-static void the_digest_is_the_same_on_every_build(void **state)
+UNIT_TEST(the_digest_is_the_same_on_every_build)
 {
-    (void)state;
     struct trace trace = {0};
     for (uint64_t i = 0; i < 100; i++) {
         trace_fold(&trace, (enum trace_kind)2, i << 40, (uint32_t)i, i * i, ~i);
     }
     assert_true(trace.digest == UINT64_C(0xfe8e85f92c9e1a5a));
 }
-
-TEST_MAIN(trace,
-          TEST(every_bit_of_an_event_moves_the_digest),
-          TEST(the_order_of_events_moves_the_digest),
-          TEST(the_digest_is_the_same_on_every_build))

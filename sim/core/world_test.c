@@ -48,9 +48,8 @@ static void pass(struct kit *kit, nanos time)
     assert_true(sched_step(&kit->sched, &event));
 }
 
-static void node_0_is_the_run_and_nodes_start_with_true_clocks(void **state)
+UNIT_TEST(node_0_is_the_run_and_nodes_start_with_true_clocks)
 {
-    (void)state;
     struct kit kit;
     open_kit(&kit);
     assert_int_equal(kit.world.node_count, 1);
@@ -62,9 +61,8 @@ static void node_0_is_the_run_and_nodes_start_with_true_clocks(void **state)
     assert_int_equal(kit.world.nodes[5].lane, lane_make(LANE_TASK, 5));
 }
 
-static void a_note_gets_the_time_and_the_next_position(void **state)
+UNIT_TEST(a_note_gets_the_time_and_the_next_position)
 {
-    (void)state;
     struct kit kit;
     open_kit(&kit);
     pass(&kit, 55);
@@ -87,9 +85,8 @@ static uint64_t digest_of(struct journal_entry entry)
     return kit.trace.digest;
 }
 
-static void every_field_of_a_note_counts_in_the_trace(void **state)
+UNIT_TEST(every_field_of_a_note_counts_in_the_trace)
 {
-    (void)state;
     const struct journal_entry base = {.kind = HOST_RECORD};
     struct journal_entry changed[14];
     for (uint32_t i = 0; i < ARRAY_COUNT(changed); i++) {
@@ -121,9 +118,8 @@ static void every_field_of_a_note_counts_in_the_trace(void **state)
     }
 }
 
-static void equal_bytes_are_one_resource_and_numbers_count_from_1(void **state)
+UNIT_TEST(equal_bytes_are_one_resource_and_numbers_count_from_1)
 {
-    (void)state;
     struct kit kit;
     open_kit(&kit);
     char text[8] = "aaaa";
@@ -140,9 +136,8 @@ static void equal_bytes_are_one_resource_and_numbers_count_from_1(void **state)
     expect_check_failure((void)world_resource_name(&kit.world, 4));
 }
 
-static void many_resources_keep_their_numbers(void **state)
+UNIT_TEST(many_resources_keep_their_numbers)
 {
-    (void)state;
     struct kit kit;
     open_kit(&kit);
     for (uint32_t round = 0; round < 2; round++) {
@@ -154,9 +149,8 @@ static void many_resources_keep_their_numbers(void **state)
 }
 
 /* Goal: a mark is set where it is reached, stays, and is nobody else's. */
-static void a_mark_is_reached_once_and_for_all(void **state)
+UNIT_TEST(a_mark_is_reached_once_and_for_all)
 {
-    (void)state;
     struct kit kit;
     open_kit(&kit);
     struct world *world = &kit.world;
@@ -184,9 +178,8 @@ static record_id identify_size(void *context, struct bytes value, uint64_t diges
 }
 
 /* Goal: a model finds another one of its world by the service. */
-static void a_model_is_found_by_its_service(void **state)
+UNIT_TEST(a_model_is_found_by_its_service)
 {
-    (void)state;
     struct kit kit;
     open_kit(&kit);
     const struct port_service ports[3] = {{.name = "a"}, {.name = "b"}, {.name = "b"}};
@@ -199,9 +192,8 @@ static void a_model_is_found_by_its_service(void **state)
     assert_null(model_of(&kit.world, &ports[2]));
 }
 
-static void an_effect_names_service_request_record_and_value(void **state)
+UNIT_TEST(an_effect_names_service_request_record_and_value)
 {
-    (void)state;
     struct kit kit;
     open_kit(&kit);
     uint64_t asked = 0;
@@ -241,9 +233,8 @@ static void an_effect_names_service_request_record_and_value(void **state)
     expect_check_failure(model_note(&env, &effect));
 }
 
-static void a_model_event_is_dispatched_to_its_node(void **state)
+UNIT_TEST(a_model_event_is_dispatched_to_its_node)
 {
-    (void)state;
     struct kit kit;
     open_kit(&kit);
     const uint32_t node = world_add_node(&kit.world, lane_make(LANE_SERVICE, 0));
@@ -259,9 +250,8 @@ static void a_model_event_is_dispatched_to_its_node(void **state)
     assert_int_equal(event.b, 2);
 }
 
-static void replies_are_appended_up_to_the_limit(void **state)
+UNIT_TEST(replies_are_appended_up_to_the_limit)
 {
-    (void)state;
     struct model_replies replies = {.count = 0};
     const uint32_t payload = 5;
     model_reply(&replies, PORT_OK, &payload);
@@ -275,15 +265,3 @@ static void replies_are_appended_up_to_the_limit(void **state)
     }
     expect_check_failure(model_reply(&replies, PORT_OK, NULL));
 }
-
-TEST_MAIN(world,
-          TEST(node_0_is_the_run_and_nodes_start_with_true_clocks),
-          TEST(a_note_gets_the_time_and_the_next_position),
-          TEST(every_field_of_a_note_counts_in_the_trace),
-          TEST(equal_bytes_are_one_resource_and_numbers_count_from_1),
-          TEST(many_resources_keep_their_numbers),
-          TEST(a_mark_is_reached_once_and_for_all),
-          TEST(a_model_is_found_by_its_service),
-          TEST(an_effect_names_service_request_record_and_value),
-          TEST(a_model_event_is_dispatched_to_its_node),
-          TEST(replies_are_appended_up_to_the_limit))

@@ -1016,9 +1016,8 @@ static const struct {
      ""},
 };
 
-static void each_worker_gets_its_verdict(void **state)
+UNIT_TEST(each_worker_gets_its_verdict)
 {
-    (void)state;
     static const char *const names[BENCH_NAME_COUNT] = {"zero", "one", "two", "three"};
     uint32_t wrong = 0;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -1038,9 +1037,8 @@ static void each_worker_gets_its_verdict(void **state)
     assert_int_equal(wrong, 0);
 }
 
-static void a_sample_is_sent_alone_before_it_is_called_filtered(void **state)
+UNIT_TEST(a_sample_is_sent_alone_before_it_is_called_filtered)
 {
-    (void)state;
     static const char *const names[BENCH_NAME_COUNT] = {"zero", "one", "two", "three"};
     struct text_pool pool = {0};
     struct reference *reference =
@@ -1050,9 +1048,8 @@ static void a_sample_is_sent_alone_before_it_is_called_filtered(void **state)
     text_pool_fini(&pool);
 }
 
-static void an_update_is_the_effect_of_its_own_message(void **state)
+UNIT_TEST(an_update_is_the_effect_of_its_own_message)
 {
-    (void)state;
     static const char *const names[BENCH_NAME_COUNT] = {"zero", "one", "two", "three"};
     struct text_pool pool = {0};
     const struct bench_worker worker = {.handle = drops_update, .has_entities = true};
@@ -1063,9 +1060,8 @@ static void an_update_is_the_effect_of_its_own_message(void **state)
 }
 
 /* The words are those that programs use for bookkeeping and dead letters, and some that they do not. */
-static void no_name_changes_a_verdict(void **state)
+UNIT_TEST(no_name_changes_a_verdict)
 {
-    (void)state;
     static const char *const words[] = {
         "attempts",     "try",      "retries", "deliveries", "redelivered", "offset",    "cursor",
         "checkpoint",   "lease",    "lock",    "epoch",      "generation",  "revision",  "version",
@@ -1099,9 +1095,3 @@ static void no_name_changes_a_verdict(void **state)
         text_pool_fini(&pool);
     }
 }
-
-TEST_MAIN(judge,
-          TEST(each_worker_gets_its_verdict),
-          TEST(a_sample_is_sent_alone_before_it_is_called_filtered),
-          TEST(an_update_is_the_effect_of_its_own_message),
-          TEST(no_name_changes_a_verdict))

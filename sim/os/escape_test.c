@@ -32,9 +32,8 @@ assert_written(void write(FILE *file, const char *text), const char *source, con
     assert_string_equal(text, expected);
 }
 
-static void nothing_of_a_hostile_text_is_markup_of_xml(void **state)
+UNIT_TEST(nothing_of_a_hostile_text_is_markup_of_xml)
 {
-    (void)state;
     assert_written(escape_xml_content,
                    hostile,
                    "a\\x01\\x1b[31m\\xff\\xc0\\xaf&quot;'&lt;b&gt;&amp;]]&gt;\n\t&#13;|`*_\\x7f");
@@ -45,9 +44,8 @@ static void nothing_of_a_hostile_text_is_markup_of_xml(void **state)
 }
 
 /* Goal: a table stays a table and a line one line. */
-static void nothing_of_a_hostile_text_is_markup_of_markdown(void **state)
+UNIT_TEST(nothing_of_a_hostile_text_is_markup_of_markdown)
 {
-    (void)state;
     assert_written(escape_markdown,
                    hostile,
                    "a\\\\x01\\\\x1b\\[31m\\\\xff\\\\xc0\\\\xaf&quot;'&lt;b&gt;&amp;\\]\\]&gt;   "
@@ -56,18 +54,16 @@ static void nothing_of_a_hostile_text_is_markup_of_markdown(void **state)
 }
 
 /* Goal: what XML cannot hold even as a reference is not in it (XML 1.0, production 2). */
-static void xml_holds_no_character_that_it_may_not(void **state)
+UNIT_TEST(xml_holds_no_character_that_it_may_not)
 {
-    (void)state;
     assert_written(escape_xml_content, "\xef\xbf\xbe", "\\xef\\xbf\\xbe");      /* U+FFFE */
     assert_written(escape_xml_content, "\xef\xbf\xbd", "\xef\xbf\xbd");         /* U+FFFD */
     assert_written(escape_xml_content, "\xc2\x85", "\\xc2\\x85");               /* U+0085 */
     assert_written(escape_xml_content, "\xf0\x9f\x98\x80", "\xf0\x9f\x98\x80"); /* U+1F600 */
 }
 
-static void utf8_is_read_and_nothing_else(void **state)
+UNIT_TEST(utf8_is_read_and_nothing_else)
 {
-    (void)state;
     static const struct {
         const char *text;
         size_t size;
@@ -97,29 +93,19 @@ static void utf8_is_read_and_nothing_else(void **state)
     }
 }
 
-static void a_copy_keeps_what_is_utf8_and_shows_the_rest(void **state)
+UNIT_TEST(a_copy_keeps_what_is_utf8_and_shows_the_rest)
 {
-    (void)state;
     char *copy = escape_utf8_copy("\xff\xc3\xa9\n\x01\xe2\x82");
     assert_non_null(copy);
     assert_string_equal(copy, "\\xff\xc3\xa9\n\x01\\xe2\\x82");
     free(copy);
 }
 
-static void a_path_is_the_path_of_a_uri(void **state)
+UNIT_TEST(a_path_is_the_path_of_a_uri)
 {
-    (void)state;
     char uri[32];
     escape_uri_path("a b/\xc3\xa9?#%.json", uri, sizeof uri);
     assert_string_equal(uri, "a%20b/%C3%A9%3F%23%25.json");
     escape_uri_path("0123456789", uri, 8);
     assert_string_equal(uri, "01234");
 }
-
-TEST_MAIN(escape,
-          TEST(nothing_of_a_hostile_text_is_markup_of_xml),
-          TEST(nothing_of_a_hostile_text_is_markup_of_markdown),
-          TEST(xml_holds_no_character_that_it_may_not),
-          TEST(utf8_is_read_and_nothing_else),
-          TEST(a_copy_keeps_what_is_utf8_and_shows_the_rest),
-          TEST(a_path_is_the_path_of_a_uri))

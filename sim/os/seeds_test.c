@@ -7,9 +7,8 @@
 
 #include <string.h>
 
-static void a_range_is_read_and_nothing_else_is(void **state)
+UNIT_TEST(a_range_is_read_and_nothing_else_is)
 {
-    (void)state;
     struct seed_range range = {7, 7};
     assert_int_equal(seed_range_parse("1-2000", &range), ERR_OK);
     assert_int_equal(range.first, 1);
@@ -41,9 +40,8 @@ static void a_range_is_read_and_nothing_else_is(void **state)
     assert_int_equal(seed_range_parse("0-1099511627776", &range), ERR_LIMIT);
 }
 
-static void a_shard_is_read_and_nothing_else_is(void **state)
+UNIT_TEST(a_shard_is_read_and_nothing_else_is)
 {
-    (void)state;
     struct shard shard = {0, 0};
     assert_int_equal(shard_parse("3/8", &shard), ERR_OK);
     assert_int_equal(shard.index, 3);
@@ -57,9 +55,8 @@ static void a_shard_is_read_and_nothing_else_is(void **state)
 
 /* Goal: every seed belongs to exactly one shard, the one that DESIGN names. Method: all ranges of 1
  * to 20 seeds over 1 to 7 shards. */
-static void shards_partition_every_range(void **state)
+UNIT_TEST(shards_partition_every_range)
 {
-    (void)state;
     for (uint64_t count = 1; count <= 20; count++) {
         const struct seed_range range = {100, 100 + count - 1};
         for (uint32_t shards = 1; shards <= 7; shards++) {
@@ -80,9 +77,8 @@ static void shards_partition_every_range(void **state)
     }
 }
 
-static void a_text_gives_the_same_seeds_every_time(void **state)
+UNIT_TEST(a_text_gives_the_same_seeds_every_time)
 {
-    (void)state;
     const struct seed_range a = seed_range_from_text("3f2c1ab", 500);
     const struct seed_range b = seed_range_from_text("3f2c1ab", 500);
     const struct seed_range c = seed_range_from_text("3f2c1ac", 500);
@@ -91,9 +87,3 @@ static void a_text_gives_the_same_seeds_every_time(void **state)
     assert_int_equal(seed_range_count(a), 500);
     assert_true(a.last < UINT64_C(1) << 63);
 }
-
-TEST_MAIN(seeds,
-          TEST(a_range_is_read_and_nothing_else_is),
-          TEST(a_shard_is_read_and_nothing_else_is),
-          TEST(shards_partition_every_range),
-          TEST(a_text_gives_the_same_seeds_every_time))

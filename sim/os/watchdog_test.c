@@ -29,9 +29,8 @@ static void end_child(pid_t pid)
     assert_int_equal(waitpid(pid, NULL, 0), pid);
 }
 
-static void a_loop_and_a_blocked_call_both_hang(void **state)
+UNIT_TEST(a_loop_and_a_blocked_call_both_hang)
 {
-    (void)state;
     for (int spins = 0; spins <= 1; spins++) {
         const pid_t pid = start_child(spins != 0);
         struct watchdog watchdog = watchdog_start(pid);
@@ -49,9 +48,8 @@ static void a_loop_and_a_blocked_call_both_hang(void **state)
 }
 
 /* Moving the last reading back stands for a minute in which the child got no processor. */
-static void waiting_for_a_processor_does_not_count(void **state)
+UNIT_TEST(waiting_for_a_processor_does_not_count)
 {
-    (void)state;
     const pid_t pid = getpid();
     struct watchdog watchdog = watchdog_start(pid);
     for (int i = 0; i < 400; i++) {
@@ -60,9 +58,8 @@ static void waiting_for_a_processor_does_not_count(void **state)
     }
 }
 
-static void a_suspended_job_does_not_hang(void **state)
+UNIT_TEST(a_suspended_job_does_not_hang)
 {
-    (void)state;
     const pid_t pid = start_child(false);
     assert_int_equal(kill(pid, SIGSTOP), 0);
     assert_int_equal(waitpid(pid, NULL, WUNTRACED), pid);
@@ -72,8 +69,3 @@ static void a_suspended_job_does_not_hang(void **state)
     end_child(pid);
     assert_false(expired);
 }
-
-TEST_MAIN(watchdog,
-          TEST(a_loop_and_a_blocked_call_both_hang),
-          TEST(waiting_for_a_processor_does_not_count),
-          TEST(a_suspended_job_does_not_hang))

@@ -9,9 +9,8 @@
 #define TEN   "0123456789"
 #define FIFTY TEN TEN TEN TEN TEN
 
-static void the_start_of_a_text_keeps_whole_characters(void **state)
+UNIT_TEST(the_start_of_a_text_keeps_whole_characters)
 {
-    (void)state;
     static const struct {
         const char *text;
         const char *printed;
@@ -30,5 +29,3 @@ static void the_start_of_a_text_keeps_whole_characters(void **state)
         assert_string_equal(printed, cases[i].printed);
     }
 }
-
-TEST_MAIN(words, TEST(the_start_of_a_text_keeps_whole_characters))

@@ -137,9 +137,8 @@ static struct work plain(void)
     };
 }
 
-static void every_item_is_done_once_by_any_number_of_workers(void **state)
+UNIT_TEST(every_item_is_done_once_by_any_number_of_workers)
 {
-    (void)state;
     for (uint32_t jobs = 1; jobs <= 5; jobs++) {
         struct work work = plain();
         assert_int_equal(run(&work, jobs, 100), 100);
@@ -148,17 +147,15 @@ static void every_item_is_done_once_by_any_number_of_workers(void **state)
     }
 }
 
-static void no_items_need_no_workers(void **state)
+UNIT_TEST(no_items_need_no_workers)
 {
-    (void)state;
     struct work work = plain();
     assert_int_equal(run(&work, 3, 0), 0);
     assert_int_equal(work.count, 0);
 }
 
-static void a_crash_costs_its_own_item(void **state)
+UNIT_TEST(a_crash_costs_its_own_item)
 {
-    (void)state;
     for (uint32_t jobs = 1; jobs <= 3; jobs++) {
         struct work work = plain();
         work.crash_at = 6; /* the last of its chunk */
@@ -169,9 +166,8 @@ static void a_crash_costs_its_own_item(void **state)
     }
 }
 
-static void many_crashes_are_all_told(void **state)
+UNIT_TEST(many_crashes_are_all_told)
 {
-    (void)state;
     struct work work = plain();
     work.crash_every = 10;
     assert_int_equal(run(&work, 2, 60), 60);
@@ -179,9 +175,8 @@ static void many_crashes_are_all_told(void **state)
     assert_int_equal(work.crashes, 6);
 }
 
-static void a_hang_is_ended_and_told(void **state)
+UNIT_TEST(a_hang_is_ended_and_told)
 {
-    (void)state;
     struct work work = plain();
     work.hang_at = 11;
     assert_int_equal(run(&work, 2, 30), 30);
@@ -191,9 +186,8 @@ static void a_hang_is_ended_and_told(void **state)
 
 /* Goal: no worker outlives a sweep that is killed, even one whose run hangs. Method: a pipe that only
  * the sweep and its workers can write to is at its end when all of them are gone. */
-static void workers_end_with_the_process_that_made_them(void **state)
+UNIT_TEST(workers_end_with_the_process_that_made_them)
 {
-    (void)state;
     int ends[2];
     assert_int_equal(pipe(ends), 0);
     const pid_t sweep = fork();
@@ -218,9 +212,8 @@ static void workers_end_with_the_process_that_made_them(void **state)
 
 /* Goal: what a stop leaves does not depend on the number of workers. Method: stop in the middle of a
  * chunk and compare. */
-static void a_stop_takes_nothing_behind_it(void **state)
+UNIT_TEST(a_stop_takes_nothing_behind_it)
 {
-    (void)state;
     for (uint32_t jobs = 1; jobs <= 4; jobs++) {
         struct work work = plain();
         work.stop_at = 38;
@@ -230,18 +223,16 @@ static void a_stop_takes_nothing_behind_it(void **state)
     }
 }
 
-static void a_sweep_may_end_before_its_items(void **state)
+UNIT_TEST(a_sweep_may_end_before_its_items)
 {
-    (void)state;
     struct work work = plain();
     work.go_on_for = 4;
     assert_int_equal(run(&work, 2, ITEMS_MAX), 21);
     assert_int_equal(work.count, 21);
 }
 
-static void a_worker_that_cannot_start_is_an_error(void **state)
+UNIT_TEST(a_worker_that_cannot_start_is_an_error)
 {
-    (void)state;
     struct work work = plain();
     work.no_start = true;
     const struct workers_options options = {
@@ -292,9 +283,8 @@ static void take_errand(void *context, const void *slot)
     *(struct errand *)context = *(const struct errand *)slot;
 }
 
-static void a_crew_keeps_its_process_and_gets_each_context(void **state)
+UNIT_TEST(a_crew_keeps_its_process_and_gets_each_context)
 {
-    (void)state;
     struct workers_crew *crew = workers_crew_create(2, sizeof(struct errand));
     struct errand errand = {.factor = 3, .value = 2};
     const struct workers_options options = {
@@ -320,15 +310,3 @@ static void a_crew_keeps_its_process_and_gets_each_context(void **state)
     workers_crew_destroy(crew);
     assert_int_equal(waitpid(first, NULL, WNOHANG), -1);
 }
-
-TEST_MAIN(workers,
-          TEST(a_crew_keeps_its_process_and_gets_each_context),
-          TEST(every_item_is_done_once_by_any_number_of_workers),
-          TEST(no_items_need_no_workers),
-          TEST(a_crash_costs_its_own_item),
-          TEST(many_crashes_are_all_told),
-          TEST(a_hang_is_ended_and_told),
-          TEST(workers_end_with_the_process_that_made_them),
-          TEST(a_stop_takes_nothing_behind_it),
-          TEST(a_sweep_may_end_before_its_items),
-          TEST(a_worker_that_cannot_start_is_an_error))

@@ -176,9 +176,8 @@ finish(struct client *client, const char *unfinished, enum report_verdict wanted
     stop(client);
 }
 
-static void the_verdict_follows_what_was_stored(void **state)
+UNIT_TEST(the_verdict_follows_what_was_stored)
 {
-    (void)state;
     static const struct {
         const char *key;
         const char *value;
@@ -206,9 +205,8 @@ static void the_verdict_follows_what_was_stored(void **state)
     }
 }
 
-static void missing_evidence_is_never_a_pass(void **state)
+UNIT_TEST(missing_evidence_is_never_a_pass)
 {
-    (void)state;
     struct client client;
     start(&client, "faults", "none", "");
     deliver(&client, "ab");
@@ -234,9 +232,8 @@ static void missing_evidence_is_never_a_pass(void **state)
     finish(&client, "", REPORT_INCONCLUSIVE, "--max-memory is 1");
 }
 
-static void the_control_endpoint_supplies_faults_time_and_evidence(void **state)
+UNIT_TEST(the_control_endpoint_supplies_faults_time_and_evidence)
 {
-    (void)state;
     struct client client;
     start(&client, "faults", "none", "");
     assert_int_equal(control(&client, "faults", "{\"faults\": \"CreateTask=refused_unavailable\"}"),
@@ -263,9 +260,8 @@ static void the_control_endpoint_supplies_faults_time_and_evidence(void **state)
     finish(&client, "", REPORT_FAILS, "record \"b\"");
 }
 
-static void a_bad_control_request_spoils_the_pass(void **state)
+UNIT_TEST(a_bad_control_request_spoils_the_pass)
 {
-    (void)state;
     static const char *const cases[][3] = {
         {"faults", "{\"faults\": \"CreateTask=melted\"}", "melted"},
         {"faults", "{", "expected"},
@@ -303,18 +299,16 @@ static uint64_t failures(const char *seed, bool beside_other_traffic)
     return failed;
 }
 
-static void other_destinations_do_not_move_seeded_faults(void **state)
+UNIT_TEST(other_destinations_do_not_move_seeded_faults)
 {
-    (void)state;
     const uint64_t alone = failures("5", false);
     assert_int_not_equal(alone, 0);
     assert_int_equal(failures("5", true), alone);
     assert_int_not_equal(failures("25", false), alone);
 }
 
-static void a_cut_history_is_inconclusive_and_a_damaged_one_refused(void **state)
+UNIT_TEST(a_cut_history_is_inconclusive_and_a_damaged_one_refused)
 {
-    (void)state;
     struct client client;
     struct served_verdict verdict;
     start(&client, "faults", "none", EXPECTED);
@@ -353,9 +347,8 @@ replay_without(struct client *client, const char *fault, char version, const cha
     return verdict;
 }
 
-static void another_response_is_noted_unless_other_rows_may_be_stored(void **state)
+UNIT_TEST(another_response_is_noted_unless_other_rows_may_be_stored)
 {
-    (void)state;
     for (int version = '2'; version <= '3'; version++) {
         struct client client;
         struct served_verdict verdict =
@@ -376,9 +369,8 @@ static void another_response_is_noted_unless_other_rows_may_be_stored(void **sta
     }
 }
 
-static void a_history_holds_the_responses(void **state)
+UNIT_TEST(a_history_holds_the_responses)
 {
-    (void)state;
     struct client client;
     start(&client, "faults", "none", EXPECTED);
     assert_int_equal(create_task(&client, QUEUE "-missing", "", 'a'), PORT_NOT_FOUND);
@@ -388,13 +380,3 @@ static void a_history_holds_the_responses(void **state)
     assert_non_null(strstr(client.text, "queue"));
     stop(&client);
 }
-
-TEST_MAIN(backend,
-          TEST(the_verdict_follows_what_was_stored),
-          TEST(missing_evidence_is_never_a_pass),
-          TEST(the_control_endpoint_supplies_faults_time_and_evidence),
-          TEST(a_bad_control_request_spoils_the_pass),
-          TEST(other_destinations_do_not_move_seeded_faults),
-          TEST(a_cut_history_is_inconclusive_and_a_damaged_one_refused),
-          TEST(another_response_is_noted_unless_other_rows_may_be_stored),
-          TEST(a_history_holds_the_responses))

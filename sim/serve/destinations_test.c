@@ -71,9 +71,8 @@ static void create_tasks(struct client *client, const char *queue, const char *i
     }
 }
 
-static void only_a_known_destination_is_judged(void **state)
+UNIT_TEST(only_a_known_destination_is_judged)
 {
-    (void)state;
     static const struct {
         const char *in_a;
         const char *in_ab;
@@ -104,9 +103,8 @@ static void only_a_known_destination_is_judged(void **state)
     }
 }
 
-static void ignored_queue_settings_are_reported(void **state)
+UNIT_TEST(ignored_queue_settings_are_reported)
 {
-    (void)state;
     struct client client = start(NULL);
     call(&client, V2 "CreateQueue", BYTES_LITERAL("\x0a\x16" PARENT "\x12\x21\x0a\x1f" QUEUES "x"));
     assert_int_equal(verdict_judge(client.backend, NULL, &client.pool).notes.count, 0);
@@ -120,7 +118,3 @@ static void ignored_queue_settings_are_reported(void **state)
     assert_non_null(strstr(notes.items[0], "queue settings were ignored"));
     stop(&client);
 }
-
-TEST_MAIN(destinations,
-          TEST(only_a_known_destination_is_judged),
-          TEST(ignored_queue_settings_are_reported))

@@ -57,9 +57,8 @@ static void fails(const char *requests, const char *text)
     gives_at("gs://shop/out", requests, REPORT_FAILS, text);
 }
 
-static void the_rows_of_all_objects_count(void **state)
+UNIT_TEST(the_rows_of_all_objects_count)
 {
-    (void)state;
     passes(PUT("out/1", A B));
     passes(PUT("out/1", A) PUT("out/day=2/1", B) PUT("out/empty", ""));
     passes(PUT("out/1", "id,n\na,1\nb,2\n"));
@@ -70,9 +69,8 @@ static void the_rows_of_all_objects_count(void **state)
     fails(PUT("out/1", A "{\"id\": \"b\", \"n\": 3}\n"), "is 3, expected 2");
 }
 
-static void hidden_names_and_other_folders_are_not_read(void **state)
+UNIT_TEST(hidden_names_and_other_folders_are_not_read)
 {
-    (void)state;
     passes(PUT("out/_tmp/1", A) PUT("out/.2", B) PUT("output", A) PUT("out/1", A B));
     passes(PUT("out/_1", A) PUT("tmp/2", B) COMPOSE("out%2F1", "out/_1", "tmp/2")
                DELETE("tmp%2F2"));
@@ -81,9 +79,8 @@ static void hidden_names_and_other_folders_are_not_read(void **state)
     fails(PUT("out/1", A) PUT("out/2", B) COMPOSE("out%2F3", "out/1", "out/2"), "\"a\"");
 }
 
-static void an_object_takes_its_rows_with_it(void **state)
+UNIT_TEST(an_object_takes_its_rows_with_it)
 {
-    (void)state;
     passes(PUT("out/1", A) PUT("out/1", A B));
     passes(PUT("out/1", A) PUT("tmp", B) COMPOSE("out%2F1", "out/1", "tmp"));
     fails(PUT("out/1", A) PUT("out/1", B), "\"a\"");
@@ -91,16 +88,9 @@ static void an_object_takes_its_rows_with_it(void **state)
     fails(PUT("out/1", A) PUT("out/2", B) DELETE("out%2F2"), "\"b\"");
 }
 
-static void what_cannot_be_judged_is_inconclusive(void **state)
+UNIT_TEST(what_cannot_be_judged_is_inconclusive)
 {
-    (void)state;
     gives_at(NULL, PUT("out/1", A B), REPORT_INCONCLUSIVE, "--destination gs://");
     gives_at("gs://shop/out", PUT("out/1", A) PUT("out/2", "?\xff"), REPORT_INCONCLUSIVE, "read");
     gives_at("gs://shop/out", PUT("out/1", A B) PUT("out/2", "{}"), REPORT_INCONCLUSIVE, "no key");
 }
-
-TEST_MAIN(objects,
-          TEST(the_rows_of_all_objects_count),
-          TEST(hidden_names_and_other_folders_are_not_read),
-          TEST(an_object_takes_its_rows_with_it),
-          TEST(what_cannot_be_judged_is_inconclusive))

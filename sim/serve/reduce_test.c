@@ -53,9 +53,8 @@ reduces_to(struct client client, const char *suspects, uint64_t runs_max, const 
     return client.runs;
 }
 
-static void exactly_the_needed_faults_remain(void **state)
+UNIT_TEST(exactly_the_needed_faults_remain)
 {
-    (void)state;
     struct text_pool pool = {0};
     for (uint32_t subset = 0; subset < 256; subset++) {
         char needs[sizeof(ALL)] = "";
@@ -70,38 +69,27 @@ static void exactly_the_needed_faults_remain(void **state)
     text_pool_fini(&pool);
 }
 
-static void a_right_suspect_saves_the_search(void **state)
+UNIT_TEST(a_right_suspect_saves_the_search)
 {
-    (void)state;
     assert_int_equal(reduces_to((struct client){.needs = "c"}, "c", 20, "c 3/3"), 5);
 }
 
-static void a_flaky_failure_is_reported_as_flaky(void **state)
+UNIT_TEST(a_flaky_failure_is_reported_as_flaky)
 {
-    (void)state;
     (void)reduces_to((struct client){.needs = "c", .lucky_run = 4}, "c", 20, "c 2/3");
     (void)reduces_to((struct client){.needs = "z"}, "c", 20, ALL " 0/3");
 }
 
-static void the_budget_includes_the_confirmations(void **state)
+UNIT_TEST(the_budget_includes_the_confirmations)
 {
-    (void)state;
     assert_int_equal(reduces_to((struct client){.needs = "c"}, "", 5, "abcd 3/3"), 5);
     assert_int_equal(reduces_to((struct client){.needs = "c"}, "", 2, ALL " 2/2"), 2);
 }
 
-static void an_aborted_run_is_the_last_and_does_not_count(void **state)
+UNIT_TEST(an_aborted_run_is_the_last_and_does_not_count)
 {
-    (void)state;
     assert_int_equal(
         reduces_to((struct client){.needs = "c", .aborted_run = 2}, "c", 20, ALL " 0/0"), 2);
     assert_int_equal(reduces_to((struct client){.needs = "c", .aborted_run = 4}, "c", 20, "c 1/1"),
                      4);
 }
-
-TEST_MAIN(reduce,
-          TEST(exactly_the_needed_faults_remain),
-          TEST(a_right_suspect_saves_the_search),
-          TEST(a_flaky_failure_is_reported_as_flaky),
-          TEST(the_budget_includes_the_confirmations),
-          TEST(an_aborted_run_is_the_last_and_does_not_count))

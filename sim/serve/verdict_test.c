@@ -152,9 +152,8 @@ static void fails(const char *requests, const char *text)
     gives((struct options){.compare = "id,n"}, requests, REPORT_FAILS, text);
 }
 
-static void every_appended_copy_must_be_right(void **state)
+UNIT_TEST(every_appended_copy_must_be_right)
 {
-    (void)state;
     passes(QUEUE("q") TASK("q", RIGHT) TASK("q", RIGHT));
     fails(QUEUE("q") TASK("q", WRONG) TASK("q", RIGHT),
           "corrupt data: record \"a\": field \"n\" is 2, expected 1");
@@ -165,18 +164,16 @@ static void every_appended_copy_must_be_right(void **state)
     fails(BIGQUERY("") INSERT("\2") INSERT("\1"), "is \"2\"");
 }
 
-static void publishing_over_rest_keeps_data_and_attributes(void **state)
+UNIT_TEST(publishing_over_rest_keeps_data_and_attributes)
 {
-    (void)state;
     passes(POST("{\"attributes\": {\"id\": \"a\", \"n\": \"1\"}}"));
     fails(POST("{\"data\": \"eyJpZCI6ImEiLCJuIjoiPz8_fn5-In0\"}"), "is \"???~~~\"");
     fails(POST("{\"data\": \"eyJpZCI6ImEiLCJuIjoiPz8/fn5+In0=\"}"), "is \"???~~~\"");
     gives((struct options){0}, POST("{\"data\": \"a b\"}"), REPORT_INCONCLUSIVE, "no write");
 }
 
-static void the_last_update_of_a_row_counts(void **state)
+UNIT_TEST(the_last_update_of_a_row_counts)
 {
-    (void)state;
     passes(BIGQUERY(PRIMARY_KEY) CHANGE("\2") CHANGE("\1"));
     fails(BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE("\2"), "is \"2\"");
     passes(SPANNER COMMIT(UPSERT, ROW("2")) COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, KEY_ONLY));
@@ -185,9 +182,8 @@ static void the_last_update_of_a_row_counts(void **state)
     fails(SPANNER COMMIT(UPSERT, KEY_ONLY), "is missing");
 }
 
-static void the_newest_cell_of_each_row_counts(void **state)
+UNIT_TEST(the_newest_cell_of_each_row_counts)
 {
-    (void)state;
     passes(BIGTABLE PUT("r", EARLY, "2") PUT("r", LATE, "1"));
     fails(BIGTABLE PUT("r", LATE, "2") PUT("r", EARLY, "1"), "is \"2\"");
     fails(BIGTABLE PUT("r", EARLY, "2") PUT("s", LATE, "1"), "is \"2\"");
@@ -195,9 +191,8 @@ static void the_newest_cell_of_each_row_counts(void **state)
           "is missing");
 }
 
-static void only_the_named_fields_at_the_destination_count(void **state)
+UNIT_TEST(only_the_named_fields_at_the_destination_count)
 {
-    (void)state;
     gives((struct options){.compare = "n=x.m"},
           QUEUE("q") TASK("q", "{\"id\": \"a\", \"n\": 2, \"x\": {\"m\": 1}}"),
           REPORT_NO_VIOLATION,
@@ -212,9 +207,8 @@ static void only_the_named_fields_at_the_destination_count(void **state)
           "check --compare");
 }
 
-static void the_report_says_that_values_were_not_judged(void **state)
+UNIT_TEST(the_report_says_that_values_were_not_judged)
 {
-    (void)state;
     struct text_pool pool = {0};
     const struct served_verdict verdict =
         judge(&pool, (struct options){0}, QUEUE("q") TASK("q", WRONG));
@@ -223,9 +217,8 @@ static void the_report_says_that_values_were_not_judged(void **state)
     text_pool_fini(&pool);
 }
 
-static void a_keyless_write_among_the_records_is_no_pass(void **state)
+UNIT_TEST(a_keyless_write_among_the_records_is_no_pass)
 {
-    (void)state;
     static const char *const cases[] = {
         QUEUE("q") TASK("q", "{\"id\": \"a") TASK("q", RIGHT),
         QUEUE("q") TASK("q", RIGHT) TASK("q", ""),
@@ -244,9 +237,8 @@ static void a_keyless_write_among_the_records_is_no_pass(void **state)
     }
 }
 
-static void a_payload_that_cannot_be_read_blames_nobody(void **state)
+UNIT_TEST(a_payload_that_cannot_be_read_blames_nobody)
 {
-    (void)state;
     const struct options options = {.key = "n", .expect = "[{\"n\": 1}, {\"n\": 2}]"};
     gives(options, PUBLISH("\n<?>"), REPORT_INCONCLUSIVE, "cannot read a payload in an unknown");
     gives(options,
@@ -258,9 +250,8 @@ static void a_payload_that_cannot_be_read_blames_nobody(void **state)
     gives(options, PUBLISH("\n<m,n\n0,1\n0,2>"), REPORT_NO_VIOLATION, "");
 }
 
-static void a_key_outside_the_payload_leaves_its_fields_to_compare(void **state)
+UNIT_TEST(a_key_outside_the_payload_leaves_its_fields_to_compare)
 {
-    (void)state;
     const struct options options = {
         .key = "id=@url", .expect = "[{\"id\": \"h\", \"n\": 1}]", .compare = "n"};
     gives(options, QUEUE("q") TASK("q", "eyJuIjoxfQ=="), REPORT_NO_VIOLATION, "");
@@ -268,9 +259,8 @@ static void a_key_outside_the_payload_leaves_its_fields_to_compare(void **state)
     gives(options, QUEUE("q") TASK("q", "?"), REPORT_INCONCLUSIVE, "cannot compare the field");
 }
 
-static void destroyed_data_is_lost(void **state)
+UNIT_TEST(destroyed_data_is_lost)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_ROW), "deleted by MutateRow"},
         {BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_FAMILY), "deleted by MutateRow"},
@@ -291,9 +281,8 @@ static void destroyed_data_is_lost(void **state)
     fails(BIGTABLE, "data loss");
 }
 
-static void a_record_that_overwrites_another_loses_it(void **state)
+UNIT_TEST(a_record_that_overwrites_another_loses_it)
 {
-    (void)state;
     const struct options options = {.key = "n", .expect = "[{\"n\": 1}, {\"n\": 2}]"};
     static const char *const cases[] = {
         BIGTABLE PUT("r", EARLY, "1") PUT("r", EARLY, "2"),
@@ -312,9 +301,8 @@ static void a_record_that_overwrites_another_loses_it(void **state)
           "deleted by AppendRows");
 }
 
-static void only_exactly_once_counts_writes_that_leave_no_trace(void **state)
+UNIT_TEST(only_exactly_once_counts_writes_that_leave_no_trace)
 {
-    (void)state;
     static const char *const cases[] = {
         SPANNER COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, ROW("1")),
         BIGTABLE PUT("r", EARLY, "1") PUT("r", EARLY, "1"),
@@ -327,9 +315,8 @@ static void only_exactly_once_counts_writes_that_leave_no_trace(void **state)
     }
 }
 
-static void keys_match_by_type(void **state)
+UNIT_TEST(keys_match_by_type)
 {
-    (void)state;
     static const struct {
         const char *key;
         const char *expected;
@@ -363,9 +350,8 @@ static void keys_match_by_type(void **state)
     }
 }
 
-static void a_message_may_hold_several_records(void **state)
+UNIT_TEST(a_message_may_hold_several_records)
 {
-    (void)state;
     struct options options = {
         .expect = "[" RIGHT "," OTHER "]", .compare = "all", .guarantee = "exactly-once"};
     gives(options, PUBLISH("\n<[" RIGHT "," OTHER "]>"), REPORT_NO_VIOLATION, "");
@@ -388,9 +374,8 @@ static void a_message_may_hold_several_records(void **state)
           "");
 }
 
-static void every_version_of_a_key_is_appended(void **state)
+UNIT_TEST(every_version_of_a_key_is_appended)
 {
-    (void)state;
     struct options options = {.expect = "[" RIGHT "," WRONG "]"};
     gives(options, QUEUE("q") TASK("q", WRONG) TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
     gives(options, QUEUE("q") TASK("q", RIGHT) TASK("q", RIGHT), REPORT_FAILS, "\"a\" (version 2)");
@@ -409,9 +394,8 @@ static void every_version_of_a_key_is_appended(void **state)
           "duplicate");
 }
 
-static void a_changelog_ends_with_its_last_version(void **state)
+UNIT_TEST(a_changelog_ends_with_its_last_version)
 {
-    (void)state;
     struct options options = {
         .expect = "[" RIGHT "," WRONG "]", .compare = "all", .guarantee = "effectively-once"};
     gives(options,
@@ -434,9 +418,8 @@ static void a_changelog_ends_with_its_last_version(void **state)
     gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\1"), REPORT_FAILS, "wrong final value");
 }
 
-static void order_is_judged_by_first_writes_within_a_group(void **state)
+UNIT_TEST(order_is_judged_by_first_writes_within_a_group)
 {
-    (void)state;
     struct options options = {.expect = "[" RIGHT "," OTHER "]", .order_by = "n"};
     gives(options, QUEUE("q") TASK("q", OTHER) TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
     options.expect = "[" RIGHT "," WRONG "]";
@@ -450,9 +433,8 @@ static void order_is_judged_by_first_writes_within_a_group(void **state)
     gives(options, QUEUE("q") TASK("q", WRONG) TASK("q", RIGHT), REPORT_INCONCLUSIVE, "--order-by");
 }
 
-static void a_duplicate_is_shown_with_the_record_that_it_displaced(void **state)
+UNIT_TEST(a_duplicate_is_shown_with_the_record_that_it_displaced)
 {
-    (void)state;
     struct text_pool pool = {0};
     const struct served_verdict verdict =
         judge(&pool,
@@ -463,9 +445,8 @@ static void a_duplicate_is_shown_with_the_record_that_it_displaced(void **state)
     text_pool_fini(&pool);
 }
 
-static void keyless_writes_elsewhere_are_lawful(void **state)
+UNIT_TEST(keyless_writes_elsewhere_are_lawful)
 {
-    (void)state;
     const char *requests = QUEUE("q") QUEUE("r") TASK("q", RIGHT) TASK("r", "done");
     passes(requests);
     passes(BIGQUERY("") STREAM("Create", ">\x12<\x10\1>") STREAM("Finalize", "/streams/s1>")
@@ -474,9 +455,8 @@ static void keyless_writes_elsewhere_are_lawful(void **state)
     passes(SPANNER COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, "\n<Ledger>\x12<k>\x1a<\n<\x1a<7>>>"));
 }
 
-static void a_malformed_field_list_is_refused(void **state)
+UNIT_TEST(a_malformed_field_list_is_refused)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"id", ""}, {"id", "a,,b"}, {"id", "a="}, {"id", "=a"}, {NULL, "a"}};
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -490,9 +470,8 @@ static void a_malformed_field_list_is_refused(void **state)
 #define BOTH   "[" RIGHT "," OTHER "]"
 #define QUEUES QUEUE("q") QUEUE("r")
 
-static void each_record_must_take_its_route(void **state)
+UNIT_TEST(each_record_must_take_its_route)
 {
-    (void)state;
     struct options options = {
         .expect = BOTH, .route_by = "id", .routes = "b=" LOCATION "/queues/r"};
     gives(options, QUEUES TASK("q", RIGHT) TASK("r", OTHER), REPORT_INCONCLUSIVE, "has no route");
@@ -505,9 +484,8 @@ static void each_record_must_take_its_route(void **state)
     gives(options, QUEUES TASK("r", RIGHT) TASK("r", OTHER), REPORT_FAILS, "it is skipped");
 }
 
-static void bad_rows_and_no_others_end_as_declared(void **state)
+UNIT_TEST(bad_rows_and_no_others_end_as_declared)
 {
-    (void)state;
     struct options options = {.expect = BOTH, .bad_rows = OTHER, .on_failure = "drop"};
     gives(options, QUEUES TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
     options.on_failure = "fail";
@@ -523,9 +501,8 @@ static void bad_rows_and_no_others_end_as_declared(void **state)
     gives(options, QUEUES TASK("q", BOTH), REPORT_FAILS, "it is skipped");
 }
 
-static void a_rejected_row_takes_its_request_with_it(void **state)
+UNIT_TEST(a_rejected_row_takes_its_request_with_it)
 {
-    (void)state;
     struct options options = {.expect = BOTH, .rejected_rows = OTHER};
     gives(options, QUEUES TASK("q", BOTH), REPORT_FAILS, "data loss");
     gives(options, QUEUES TASK("q", BOTH) TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
@@ -534,9 +511,8 @@ static void a_rejected_row_takes_its_request_with_it(void **state)
     gives(options, QUEUES TASK("q", RIGHT) TASK("r", OTHER), REPORT_NO_VIOLATION, "");
 }
 
-static void a_command_decodes_other_formats(void **state)
+UNIT_TEST(a_command_decodes_other_formats)
 {
-    (void)state;
     struct options options = {.compare = "n"};
     gives(options, QUEUES TASK("q", "a 1"), REPORT_INCONCLUSIVE, "--decode");
     options.decode = "printf '{\"id\": \"%s\", \"n\": %s}' $(cat)";
@@ -546,9 +522,8 @@ static void a_command_decodes_other_formats(void **state)
     gives(options, QUEUES TASK("q", "a 1"), REPORT_INCONCLUSIVE, "status 3");
 }
 
-static void added_fields_are_free_only_where_a_record_has_no_value(void **state)
+UNIT_TEST(added_fields_are_free_only_where_a_record_has_no_value)
 {
-    (void)state;
     struct options options = {.expect = "[" RIGHT ", {\"id\": \"b\"}]", .compare = "all"};
     gives(options, QUEUES TASK("q", BOTH), REPORT_FAILS, "expected no value");
     options.added = "n";
@@ -556,9 +531,8 @@ static void added_fields_are_free_only_where_a_record_has_no_value(void **state)
     gives(options, QUEUES TASK("q", WRONG) TASK("q", OTHER), REPORT_FAILS, "corrupt data");
 }
 
-static void a_changelog_may_be_change_events(void **state)
+UNIT_TEST(a_changelog_may_be_change_events)
 {
-    (void)state;
     const struct options options = {.changelog = "upserts",
                                     .expect = "{\"op\": \"c\", \"after\": " RIGHT
                                               "}\n{\"op\": \"d\", \"before\": " RIGHT "}"};
@@ -566,31 +540,3 @@ static void a_changelog_may_be_change_events(void **state)
     gives(options, SPANNER COMMIT(UPSERT, ROW("1")), REPORT_FAILS, "wrong final value");
     gives(options, QUEUES TASK("q", RIGHT), REPORT_INCONCLUSIVE, "does not apply");
 }
-
-TEST_MAIN(verdict,
-          TEST(each_record_must_take_its_route),
-          TEST(bad_rows_and_no_others_end_as_declared),
-          TEST(a_rejected_row_takes_its_request_with_it),
-          TEST(a_command_decodes_other_formats),
-          TEST(added_fields_are_free_only_where_a_record_has_no_value),
-          TEST(a_changelog_may_be_change_events),
-          TEST(every_appended_copy_must_be_right),
-          TEST(publishing_over_rest_keeps_data_and_attributes),
-          TEST(the_last_update_of_a_row_counts),
-          TEST(the_newest_cell_of_each_row_counts),
-          TEST(only_the_named_fields_at_the_destination_count),
-          TEST(the_report_says_that_values_were_not_judged),
-          TEST(a_keyless_write_among_the_records_is_no_pass),
-          TEST(a_payload_that_cannot_be_read_blames_nobody),
-          TEST(a_key_outside_the_payload_leaves_its_fields_to_compare),
-          TEST(destroyed_data_is_lost),
-          TEST(a_record_that_overwrites_another_loses_it),
-          TEST(only_exactly_once_counts_writes_that_leave_no_trace),
-          TEST(keys_match_by_type),
-          TEST(a_message_may_hold_several_records),
-          TEST(every_version_of_a_key_is_appended),
-          TEST(a_changelog_ends_with_its_last_version),
-          TEST(order_is_judged_by_first_writes_within_a_group),
-          TEST(a_duplicate_is_shown_with_the_record_that_it_displaced),
-          TEST(keyless_writes_elsewhere_are_lawful),
-          TEST(a_malformed_field_list_is_refused))

@@ -7,7 +7,7 @@
 #include "sim/sweep/summary.h"
 #include "sinks/base/test.h"
 
-static void a_bad_line_is_named_and_nothing_is_accepted(void **state)
+UNIT_TEST(a_bad_line_is_named_and_nothing_is_accepted)
 {
     static const char *const cases[][2] = {
         {"a/b why\nloss/x\n", "line 2: loss/x has no reason"},
@@ -21,7 +21,6 @@ static void a_bad_line_is_named_and_nothing_is_accepted(void **state)
     };
     struct text_pool texts = {0};
     struct accepted accepted;
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         const char *problem = accepted_parse(&texts, bytes_of_text(cases[i][0]), &accepted);
         assert_non_null(problem);
@@ -38,13 +37,12 @@ static const char *pick(uint64_t *random, const char *const choices[4])
 }
 
 /* Files of 0 to ACCEPTED_MAX + 1 entries, with seeded spacing, comments and reasons. */
-static void layout_does_not_change_the_entries(void **state)
+UNIT_TEST(layout_does_not_change_the_entries)
 {
     static const char *const befores[] = {"", "\n", "  # a/b no entry\n", " \t"};
     static const char *const gaps[] = {" ", "\t", "    ", " # "};
     static const char *const reasons[] = {"x", "see #12: a/b", "d\xc3\xa9j\xc3\xa0 vu", "a\tb"};
     static const char *const ends[] = {"\n", "  \n", "\n\n", "\t\n"};
-    (void)state;
     for (uint32_t count = 0; count <= ACCEPTED_MAX + 1; count++) {
         struct text_pool texts = {0};
         struct accepted accepted;
@@ -74,9 +72,8 @@ static uint32_t match(const struct accepted *accepted, const char *id, const cha
     return accepted_match(accepted, (struct cause_key){id, triggers}, 0);
 }
 
-static void an_entry_covers_only_its_triggers(void **state)
+UNIT_TEST(an_entry_covers_only_its_triggers)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct accepted accepted;
     assert_null(accepted_parse(&texts,
@@ -111,9 +108,8 @@ static void an_entry_covers_only_its_triggers(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_duplicate_covers_its_variants_only_by_their_triggers(void **state)
+UNIT_TEST(a_duplicate_covers_its_variants_only_by_their_triggers)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct accepted accepted;
     assert_null(accepted_parse(&texts,
@@ -135,9 +131,8 @@ static void a_duplicate_covers_its_variants_only_by_their_triggers(void **state)
 }
 
 /* Shards and workers add them in any order. The longest list does not fit. */
-static void a_set_of_triggers_does_not_depend_on_their_order(void **state)
+UNIT_TEST(a_set_of_triggers_does_not_depend_on_their_order)
 {
-    (void)state;
     struct text_pool texts = {0};
     for (uint32_t count = 2; count <= 256; count *= 2) {
         struct triggers one = {""};
@@ -155,9 +150,8 @@ static void a_set_of_triggers_does_not_depend_on_their_order(void **state)
     text_pool_fini(&texts);
 }
 
-static void an_entry_covers_only_further_circumstances(void **state)
+UNIT_TEST(an_entry_covers_only_further_circumstances)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct accepted accepted;
     assert_null(accepted_parse(
@@ -170,7 +164,7 @@ static void an_entry_covers_only_further_circumstances(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_space_before_the_triggers_changes_nothing(void **state)
+UNIT_TEST(a_space_before_the_triggers_changes_nothing)
 {
     static const char *const cases[][3] = {
         {"a/b [http_503]  why", "http_503", "why"},
@@ -181,7 +175,6 @@ static void a_space_before_the_triggers_changes_nothing(void **state)
     };
     struct text_pool texts = {0};
     struct accepted accepted;
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         assert_null(accepted_parse(&texts, bytes_of_text(cases[i][0]), &accepted));
         assert_string_equal(accepted.entries[0].triggers, cases[i][1]);
@@ -190,12 +183,11 @@ static void a_space_before_the_triggers_changes_nothing(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_window_covers_only_longer_delays(void **state)
+UNIT_TEST(a_window_covers_only_longer_delays)
 {
     const struct cause_key finding = {"a/b", "restart"};
     struct text_pool texts = {0};
     struct accepted accepted;
-    (void)state;
     const char *line = accepted_with_window(&texts, "a/b[rescale,after=2h]  why", "59m 45s");
     line = accepted_widen(&texts, line, "restart");
     assert_string_equal(line, "a/b[restart,after=59m45s]  why");
@@ -218,7 +210,7 @@ summary_of(struct text_pool *texts, const struct accepted *accepted, const struc
     return summary;
 }
 
-static void a_hazard_of_a_library_ends_no_search_and_hides_no_bug(void **state)
+UNIT_TEST(a_hazard_of_a_library_ends_no_search_and_hides_no_bug)
 {
     struct text_pool texts = {0};
     struct accepted accepted = {0};
@@ -226,7 +218,6 @@ static void a_hazard_of_a_library_ends_no_search_and_hides_no_bug(void **state)
                           .triggers = {"fault"},
                           .hazard = HAZARD_ENDLESS_COMMIT,
                           .oracles = 1};
-    (void)state;
     const struct summary *summary = summary_of(&texts, &accepted, &cause);
     assert_true(summary_breaks(summary, SUMMARY_ORACLES_ALL));
     assert_false(summary_breaks(summary, summary_stop_oracles("any")));
@@ -241,7 +232,7 @@ static void a_hazard_of_a_library_ends_no_search_and_hides_no_bug(void **state)
 }
 
 /* Each row has a line, a finding, its triggers, and whether the line accepts it. */
-static void a_line_accepts_only_what_was_split_off_its_id(void **state)
+UNIT_TEST(a_line_accepts_only_what_was_split_off_its_id)
 {
     static const char *const cases[][4] = {
         {"loss/acknowledged-before-stored", "loss/left-by-rewind", "failed-request", "yes"},
@@ -268,7 +259,6 @@ static void a_line_accepts_only_what_was_split_off_its_id(void **state)
     };
     struct text_pool texts = {0};
     struct accepted accepted;
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         const char *line = text_format(&texts, "%s why", cases[i][0]);
         assert_null(accepted_parse(&texts, bytes_of_text(line), &accepted));
@@ -279,12 +269,11 @@ static void a_line_accepts_only_what_was_split_off_its_id(void **state)
 }
 
 /* The report offers a narrower line with the triggers that were seen, and that must still accept the finding. */
-static void a_split_id_counts_with_its_former_trigger(void **state)
+UNIT_TEST(a_split_id_counts_with_its_former_trigger)
 {
     const struct cause cause = {.id = "loss/worker/not-connected", .triggers = {"timeout"}};
     struct text_pool texts = {0};
     struct accepted accepted = {0};
-    (void)state;
     assert_null(
         accepted_parse(&texts, BYTES_LITERAL("loss/acknowledged-before-stored why"), &accepted));
     assert_string_equal(summary_of(&texts, &accepted, &cause)->accepted[0].triggers.text, "none");
@@ -292,7 +281,7 @@ static void a_split_id_counts_with_its_former_trigger(void **state)
 }
 
 /* Each row has a line, a finding, and whether the report offers to replace the line. */
-static void a_line_with_a_former_id_is_offered_for_replacement(void **state)
+UNIT_TEST(a_line_with_a_former_id_is_offered_for_replacement)
 {
     static const char *const cases[][3] = {
         {"loss/Write/not-stored", "loss/commit/not-called", "yes"},
@@ -308,7 +297,6 @@ static void a_line_with_a_former_id_is_offered_for_replacement(void **state)
     };
     struct text_pool texts = {0};
     struct accepted accepted;
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct report_violation violation = {.cause_or_null = cases[i][1],
                                              .triggers_or_null = "none",
@@ -321,17 +309,3 @@ static void a_line_with_a_former_id_is_offered_for_replacement(void **state)
     }
     text_pool_fini(&texts);
 }
-
-TEST_MAIN(accepted,
-          TEST(a_hazard_of_a_library_ends_no_search_and_hides_no_bug),
-          TEST(a_line_accepts_only_what_was_split_off_its_id),
-          TEST(a_split_id_counts_with_its_former_trigger),
-          TEST(a_line_with_a_former_id_is_offered_for_replacement),
-          TEST(a_space_before_the_triggers_changes_nothing),
-          TEST(a_window_covers_only_longer_delays),
-          TEST(an_entry_covers_only_its_triggers),
-          TEST(a_duplicate_covers_its_variants_only_by_their_triggers),
-          TEST(a_set_of_triggers_does_not_depend_on_their_order),
-          TEST(an_entry_covers_only_further_circumstances),
-          TEST(a_bad_line_is_named_and_nothing_is_accepted),
-          TEST(layout_does_not_change_the_entries))

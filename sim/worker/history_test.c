@@ -35,9 +35,8 @@ static struct bytes record(struct text_pool *pool, uint64_t seed)
     return file;
 }
 
-static void the_last_run_can_be_replayed_again_and_again(void **state)
+UNIT_TEST(the_last_run_can_be_replayed_again_and_again)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 300; seed++) {
         struct text_pool pool = {0};
         struct worker_history history = {0};
@@ -64,9 +63,8 @@ static void the_last_run_can_be_replayed_again_and_again(void **state)
     }
 }
 
-static void a_cut_or_damaged_file_is_refused(void **state)
+UNIT_TEST(a_cut_or_damaged_file_is_refused)
 {
-    (void)state;
     struct text_pool pool = {0};
     struct worker_history history = {0};
     const struct bytes file = record(&pool, 1);
@@ -79,9 +77,8 @@ static void a_cut_or_damaged_file_is_refused(void **state)
     text_pool_fini(&pool);
 }
 
-static void a_file_without_a_recording_gives_the_requests_of_its_last_run(void **state)
+UNIT_TEST(a_file_without_a_recording_gives_the_requests_of_its_last_run)
 {
-    (void)state;
     struct text_pool pool = {0};
     struct worker_history history = {.mode = WORKER_HISTORY_RECORDS};
     (void)worker_history_command(&history, &pool, (const char *const[]){"node", NULL});
@@ -107,8 +104,3 @@ static void a_file_without_a_recording_gives_the_requests_of_its_last_run(void *
     worker_history_fini(&history);
     text_pool_fini(&pool);
 }
-
-TEST_MAIN(worker_history,
-          TEST(a_file_without_a_recording_gives_the_requests_of_its_last_run),
-          TEST(the_last_run_can_be_replayed_again_and_again),
-          TEST(a_cut_or_damaged_file_is_refused))

@@ -15,9 +15,8 @@ static struct bytes joined(struct text_pool *pool)
                                              BYTES_LITERAL("#0 a step\n")});
 }
 
-static void both_parts_come_back(void **state)
+UNIT_TEST(both_parts_come_back)
 {
-    (void)state;
     struct text_pool pool = {0};
     struct bytes content = joined(&pool);
     const struct recording recording = recording_take(&content);
@@ -29,9 +28,8 @@ static void both_parts_come_back(void **state)
     text_pool_fini(&pool);
 }
 
-static void any_change_or_cut_of_a_recording_is_noticed(void **state)
+UNIT_TEST(any_change_or_cut_of_a_recording_is_noticed)
 {
-    (void)state;
     struct text_pool pool = {0};
     const struct bytes whole = joined(&pool);
     for (size_t at = sizeof "history" - 1; at < whole.size; at++) {
@@ -45,5 +43,3 @@ static void any_change_or_cut_of_a_recording_is_noticed(void **state)
     }
     text_pool_fini(&pool);
 }
-
-TEST_MAIN(recording, TEST(both_parts_come_back), TEST(any_change_or_cut_of_a_recording_is_noticed))

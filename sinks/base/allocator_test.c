@@ -6,9 +6,8 @@
 
 #include <string.h>
 
-static void zeroed_memory_is_zero(void **state)
+UNIT_TEST(zeroed_memory_is_zero)
 {
-    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     for (size_t size = 1; size < 200; size++) {
         uint8_t *dirty = allocator_take(&allocator, size);
@@ -24,9 +23,8 @@ static void zeroed_memory_is_zero(void **state)
     }
 }
 
-static void memory_is_aligned_for_any_type(void **state)
+UNIT_TEST(memory_is_aligned_for_any_type)
 {
-    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     for (size_t size = 1; size < 200; size++) {
         void *memory = allocator_take(&allocator, size);
@@ -35,9 +33,8 @@ static void memory_is_aligned_for_any_type(void **state)
     }
 }
 
-static void giving_null_does_nothing(void **state)
+UNIT_TEST(giving_null_does_nothing)
 {
-    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     allocator_give(&allocator, NULL, 8);
@@ -45,9 +42,8 @@ static void giving_null_does_nothing(void **state)
     assert_int_equal(memory.live, 0);
 }
 
-static void the_limit_is_null_and_not_a_check(void **state)
+UNIT_TEST(the_limit_is_null_and_not_a_check)
 {
-    (void)state;
     struct test_memory memory = {.fail_at = 1};
     const struct allocator allocator = test_allocator(&memory);
     assert_null(allocator_take(&allocator, 8));
@@ -55,9 +51,8 @@ static void the_limit_is_null_and_not_a_check(void **state)
     assert_null(allocator_take_zeroed(&allocator, 8));
 }
 
-static void taking_nothing_is_a_check(void **state)
+UNIT_TEST(taking_nothing_is_a_check)
 {
-    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     void *memory = NULL;
     expect_check_failure(memory = allocator_take(&allocator, 0));
@@ -65,9 +60,8 @@ static void taking_nothing_is_a_check(void **state)
     assert_null(memory);
 }
 
-static void the_test_allocator_fails_exactly_the_nth_time(void **state)
+UNIT_TEST(the_test_allocator_fails_exactly_the_nth_time)
 {
-    (void)state;
     struct test_memory memory = {.fail_at = 3};
     const struct allocator allocator = test_allocator(&memory);
     for (uint64_t n = 1; n <= 5; n++) {
@@ -78,9 +72,8 @@ static void the_test_allocator_fails_exactly_the_nth_time(void **state)
     assert_int_equal(memory.calls, 5);
 }
 
-static void the_test_allocator_counts_what_is_outstanding(void **state)
+UNIT_TEST(the_test_allocator_counts_what_is_outstanding)
 {
-    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     void *a = allocator_take(&allocator, 8);
@@ -92,22 +85,11 @@ static void the_test_allocator_counts_what_is_outstanding(void **state)
     assert_int_equal(memory.live, 0);
 }
 
-static void giving_back_another_size_is_a_check_of_the_test_allocator(void **state)
+UNIT_TEST(giving_back_another_size_is_a_check_of_the_test_allocator)
 {
-    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     void *block = allocator_take(&allocator, 8);
     expect_check_failure(allocator_give(&allocator, block, 9));
     allocator_give(&allocator, block, 8);
 }
-
-TEST_MAIN(allocator,
-          TEST(zeroed_memory_is_zero),
-          TEST(memory_is_aligned_for_any_type),
-          TEST(giving_null_does_nothing),
-          TEST(the_limit_is_null_and_not_a_check),
-          TEST(taking_nothing_is_a_check),
-          TEST(the_test_allocator_fails_exactly_the_nth_time),
-          TEST(the_test_allocator_counts_what_is_outstanding),
-          TEST(giving_back_another_size_is_a_check_of_the_test_allocator))

@@ -7,9 +7,8 @@
 
 #include <sodium.h>
 
-static void every_length_agrees_with_libsodium(void **state)
+UNIT_TEST(every_length_agrees_with_libsodium)
 {
-    (void)state;
     uint8_t data[300] = {0};
     uint8_t text[400];
     char expected[401];
@@ -21,5 +20,3 @@ static void every_length_agrees_with_libsodium(void **state)
         data[size] = (uint8_t)digest_fold(1, size);
     }
 }
-
-TEST_MAIN(base64, TEST(every_length_agrees_with_libsodium))

@@ -8,9 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void equality_needs_the_same_size_and_bytes(void **state)
+UNIT_TEST(equality_needs_the_same_size_and_bytes)
 {
-    (void)state;
     assert_true(bytes_equal(BYTES_LITERAL("ab"), bytes_of_text("ab")));
     assert_true(bytes_equal((struct bytes){0}, BYTES_LITERAL("")));
     assert_false(bytes_equal(BYTES_LITERAL("ab"), BYTES_LITERAL("abc")));
@@ -19,9 +18,8 @@ static void equality_needs_the_same_size_and_bytes(void **state)
 }
 
 /* Every pair of a strictly ascending list, both ways round. */
-static void comparison_is_unsigned_and_shorter_first(void **state)
+UNIT_TEST(comparison_is_unsigned_and_shorter_first)
 {
-    (void)state;
     const struct bytes ascending[] = {{0},
                                       BYTES_LITERAL("\0"),
                                       BYTES_LITERAL("\0\0"),
@@ -40,9 +38,8 @@ static void comparison_is_unsigned_and_shorter_first(void **state)
     }
 }
 
-static void hex_is_lowercase_with_two_digits_per_byte(void **state)
+UNIT_TEST(hex_is_lowercase_with_two_digits_per_byte)
 {
-    (void)state;
     char text[] = "##########";
     bytes_to_hex(BYTES_LITERAL("\x00\x0f\xa0\xff"), text);
     assert_string_equal(text, "000fa0ff##");
@@ -67,9 +64,8 @@ static size_t shortest(uint32_t code)
 
 /* All 2^21 values that four bytes can hold, in each size they fit into: only the shortest form of a
  * scalar value passes. */
-static void utf8_is_exactly_the_shortest_form_of_every_scalar_value(void **state)
+UNIT_TEST(utf8_is_exactly_the_shortest_form_of_every_scalar_value)
 {
-    (void)state;
     uint8_t encoded[4];
     for (uint32_t code = 0; code < 0x200000; code++) {
         const bool scalar = code <= 0x10ffff && (code < 0xd800 || code > 0xdfff);
@@ -107,9 +103,8 @@ static bool is_utf8_by_encoding(struct bytes source)
 }
 
 /* Every sequence of up to three bytes, in memory of just that size. */
-static void utf8_agrees_with_a_naive_decoder_on_all_short_texts(void **state)
+UNIT_TEST(utf8_agrees_with_a_naive_decoder_on_all_short_texts)
 {
-    (void)state;
     for (size_t size = 1; size <= 3; size++) {
         uint8_t *data = malloc(size);
         assert_non_null(data);
@@ -126,9 +121,8 @@ static void utf8_agrees_with_a_naive_decoder_on_all_short_texts(void **state)
     }
 }
 
-static void utf8_cut_short_is_refused_at_every_byte(void **state)
+UNIT_TEST(utf8_cut_short_is_refused_at_every_byte)
 {
-    (void)state;
     const struct bytes text = BYTES_LITERAL("\xf0\x9f\x98\x80");
     assert_true(bytes_is_utf8(text));
     assert_true(bytes_is_utf8((struct bytes){text.data, 0}));
@@ -157,9 +151,8 @@ static void write_all(struct byte_writer *writer)
                   "\x14\x15\x16\x17\x18\x19\xac\x02\xfe\x00\xff"                                   \
                   "text1200")
 
-static void the_writer_writes_each_kind_in_its_byte_order(void **state)
+UNIT_TEST(the_writer_writes_each_kind_in_its_byte_order)
 {
-    (void)state;
     uint8_t data[64];
     struct byte_writer writer;
     byte_writer_init(&writer, data, sizeof(data));
@@ -169,9 +162,8 @@ static void the_writer_writes_each_kind_in_its_byte_order(void **state)
 }
 
 /* At every capacity the memory holds the prefix, and not one byte after it is touched. */
-static void the_writer_never_writes_past_any_capacity(void **state)
+UNIT_TEST(the_writer_never_writes_past_any_capacity)
 {
-    (void)state;
     const struct bytes all = ALL;
     for (size_t capacity = 0; capacity <= all.size; capacity++) {
         uint8_t data[64];
@@ -188,9 +180,8 @@ static void the_writer_never_writes_past_any_capacity(void **state)
     }
 }
 
-static void a_writer_without_memory_measures(void **state)
+UNIT_TEST(a_writer_without_memory_measures)
 {
-    (void)state;
     struct byte_writer writer;
     byte_writer_init(&writer, NULL, 0);
     assert_false(writer.overflowed);
@@ -200,9 +191,8 @@ static void a_writer_without_memory_measures(void **state)
     assert_int_equal(byte_writer_view(&writer).size, 0);
 }
 
-static void nothing_fits_into_no_capacity(void **state)
+UNIT_TEST(nothing_fits_into_no_capacity)
 {
-    (void)state;
     struct byte_writer writer;
     byte_writer_init(&writer, NULL, 0);
     byte_writer_bytes(&writer, (struct bytes){0});
@@ -211,9 +201,8 @@ static void nothing_fits_into_no_capacity(void **state)
     assert_int_equal(writer.size, 0);
 }
 
-static void after_an_overflow_smaller_writes_do_not_slip_in(void **state)
+UNIT_TEST(after_an_overflow_smaller_writes_do_not_slip_in)
 {
-    (void)state;
     uint8_t data[4] = {0};
     struct byte_writer writer;
     byte_writer_init(&writer, data, sizeof(data));
@@ -224,9 +213,8 @@ static void after_an_overflow_smaller_writes_do_not_slip_in(void **state)
     assert_bytes_equal(byte_writer_view(&writer), BYTES_LITERAL("\1\2\3\4"));
 }
 
-static void a_size_that_wraps_is_a_check(void **state)
+UNIT_TEST(a_size_that_wraps_is_a_check)
 {
-    (void)state;
     struct byte_writer writer;
     byte_writer_init(&writer, NULL, 0);
     byte_writer_bytes(&writer, (struct bytes){(const uint8_t *)"", SIZE_MAX});
@@ -234,9 +222,8 @@ static void a_size_that_wraps_is_a_check(void **state)
     expect_check_failure(byte_writer_u8(&writer, 0));
 }
 
-static void decimals_have_no_leading_zeros(void **state)
+UNIT_TEST(decimals_have_no_leading_zeros)
 {
-    (void)state;
     uint8_t data[64];
     struct byte_writer writer;
     byte_writer_init(&writer, data, sizeof(data));
@@ -262,9 +249,8 @@ static void read_all(struct byte_reader *reader)
     assert_bytes_equal(byte_reader_bytes(reader, 8), BYTES_LITERAL("text1200"));
 }
 
-static void the_reader_reads_what_the_writer_wrote(void **state)
+UNIT_TEST(the_reader_reads_what_the_writer_wrote)
 {
-    (void)state;
     struct byte_reader reader;
     byte_reader_init(&reader, ALL);
     read_all(&reader);
@@ -295,9 +281,8 @@ static uint64_t read_nth(struct byte_reader *reader, size_t nth)
 
 /* Cut the input at every length, in memory of just that size: reads within it succeed, the first
  * past it fails and stays where it began, and all later ones give 0. */
-static void the_reader_fails_at_every_truncation_and_stays_failed(void **state)
+UNIT_TEST(the_reader_fails_at_every_truncation_and_stays_failed)
 {
-    (void)state;
     static const size_t ends[] = {1, 5, 13, 17, 25, 27, 30};
     for (size_t size = 0; size < 30; size++) {
         uint8_t *data = malloc(size + (size == 0));
@@ -318,9 +303,8 @@ static void the_reader_fails_at_every_truncation_and_stays_failed(void **state)
     }
 }
 
-static void a_failed_reader_does_not_read_what_would_fit(void **state)
+UNIT_TEST(a_failed_reader_does_not_read_what_would_fit)
 {
-    (void)state;
     struct byte_reader reader;
     byte_reader_init(&reader, BYTES_LITERAL("\x01\x02"));
     assert_int_equal(byte_reader_u32_be(&reader), 0);
@@ -329,9 +313,8 @@ static void a_failed_reader_does_not_read_what_would_fit(void **state)
     assert_true(reader.failed);
 }
 
-static void a_size_near_the_maximum_fails_and_does_not_wrap(void **state)
+UNIT_TEST(a_size_near_the_maximum_fails_and_does_not_wrap)
 {
-    (void)state;
     struct byte_reader reader;
     byte_reader_init(&reader, BYTES_LITERAL("\x01\x02"));
     assert_int_equal(byte_reader_u8(&reader), 1);
@@ -339,9 +322,8 @@ static void a_size_near_the_maximum_fails_and_does_not_wrap(void **state)
     assert_true(reader.failed);
 }
 
-static void no_bytes_can_be_read_from_nothing(void **state)
+UNIT_TEST(no_bytes_can_be_read_from_nothing)
 {
-    (void)state;
     struct byte_reader reader;
     byte_reader_init(&reader, (struct bytes){0});
     assert_int_equal(byte_reader_bytes(&reader, 0).size, 0);
@@ -351,9 +333,8 @@ static void no_bytes_can_be_read_from_nothing(void **state)
 }
 
 /* Both sides of every border between sizes: 2^(7k) - 1 takes k bytes, 2^(7k) one more. */
-static void varints_at_every_border_have_their_size_and_come_back(void **state)
+UNIT_TEST(varints_at_every_border_have_their_size_and_come_back)
 {
-    (void)state;
     for (size_t size = 1; size <= 10; size++) {
         const uint64_t least = size == 1 ? 0 : UINT64_C(1) << 7 * (size - 1);
         const uint64_t greatest = size == 10 ? UINT64_MAX : (UINT64_C(1) << 7 * size) - 1;
@@ -373,9 +354,8 @@ static void varints_at_every_border_have_their_size_and_come_back(void **state)
     }
 }
 
-static void varint_bytes_are_those_of_protobuf(void **state)
+UNIT_TEST(varint_bytes_are_those_of_protobuf)
 {
-    (void)state;
     uint8_t data[16];
     struct byte_writer writer;
     byte_writer_init(&writer, data, sizeof(data));
@@ -385,9 +365,8 @@ static void varint_bytes_are_those_of_protobuf(void **state)
                        BYTES_LITERAL("\x96\x01\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"));
 }
 
-static void a_varint_cut_short_fails_at_every_length(void **state)
+UNIT_TEST(a_varint_cut_short_fails_at_every_length)
 {
-    (void)state;
     const struct bytes longest = BYTES_LITERAL("\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01");
     for (size_t size = 0; size < longest.size; size++) {
         struct byte_reader reader;
@@ -407,17 +386,15 @@ static void assert_varint_fails(struct bytes encoded)
     assert_int_equal(byte_reader_u8(&reader), 0);
 }
 
-static void a_varint_of_more_than_64_bits_fails(void **state)
+UNIT_TEST(a_varint_of_more_than_64_bits_fails)
 {
-    (void)state;
     assert_varint_fails(BYTES_LITERAL("\xff\xff\xff\xff\xff\xff\xff\xff\xff\x02"));
     assert_varint_fails(BYTES_LITERAL("\x80\x80\x80\x80\x80\x80\x80\x80\x80\x80\x01"));
     assert_varint_fails(BYTES_LITERAL("\xff\xff\xff\xff\xff\xff\xff\xff\xff\x81\x00"));
 }
 
-static void a_varint_longer_than_needed_is_read(void **state)
+UNIT_TEST(a_varint_longer_than_needed_is_read)
 {
-    (void)state;
     struct byte_reader reader;
     byte_reader_init(&reader, BYTES_LITERAL("\x81\x80\x80\x80\x80\x80\x80\x80\x80\x00"));
     assert_true(byte_reader_varint(&reader) == 1);
@@ -425,9 +402,8 @@ static void a_varint_longer_than_needed_is_read(void **state)
     assert_int_equal(byte_reader_left(&reader), 0);
 }
 
-static void random_integers_come_back_in_either_byte_order(void **state)
+UNIT_TEST(random_integers_come_back_in_either_byte_order)
 {
-    (void)state;
     for (uint64_t i = 0; i < 1000; i++) {
         const uint64_t value = digest_mix(i) >> (i % 64);
         uint8_t data[34];
@@ -449,9 +425,8 @@ static void random_integers_come_back_in_either_byte_order(void **state)
     }
 }
 
-static void words_are_taken_one_by_one(void **state)
+UNIT_TEST(words_are_taken_one_by_one)
 {
-    (void)state;
     struct bytes rest = BYTES_LITERAL("  one two  ");
     assert_bytes_equal(bytes_next_word(&rest), BYTES_LITERAL("one"));
     assert_bytes_equal(bytes_next_word(&rest), BYTES_LITERAL("two"));
@@ -459,30 +434,3 @@ static void words_are_taken_one_by_one(void **state)
     assert_int_equal(rest.size, 0);
     assert_int_equal(bytes_next_word(&rest).size, 0);
 }
-
-TEST_MAIN(bytes,
-          TEST(equality_needs_the_same_size_and_bytes),
-          TEST(comparison_is_unsigned_and_shorter_first),
-          TEST(hex_is_lowercase_with_two_digits_per_byte),
-          TEST(utf8_is_exactly_the_shortest_form_of_every_scalar_value),
-          TEST(utf8_agrees_with_a_naive_decoder_on_all_short_texts),
-          TEST(utf8_cut_short_is_refused_at_every_byte),
-          TEST(the_writer_writes_each_kind_in_its_byte_order),
-          TEST(the_writer_never_writes_past_any_capacity),
-          TEST(a_writer_without_memory_measures),
-          TEST(nothing_fits_into_no_capacity),
-          TEST(after_an_overflow_smaller_writes_do_not_slip_in),
-          TEST(a_size_that_wraps_is_a_check),
-          TEST(decimals_have_no_leading_zeros),
-          TEST(the_reader_reads_what_the_writer_wrote),
-          TEST(the_reader_fails_at_every_truncation_and_stays_failed),
-          TEST(a_failed_reader_does_not_read_what_would_fit),
-          TEST(a_size_near_the_maximum_fails_and_does_not_wrap),
-          TEST(no_bytes_can_be_read_from_nothing),
-          TEST(varints_at_every_border_have_their_size_and_come_back),
-          TEST(varint_bytes_are_those_of_protobuf),
-          TEST(a_varint_cut_short_fails_at_every_length),
-          TEST(a_varint_of_more_than_64_bits_fails),
-          TEST(a_varint_longer_than_needed_is_read),
-          TEST(random_integers_come_back_in_either_byte_order),
-          TEST(words_are_taken_one_by_one))

@@ -4,9 +4,8 @@
 
 #include "sinks/base/test.h"
 
-static void text_is_appended_and_measured(void **state)
+UNIT_TEST(text_is_appended_and_measured)
 {
-    (void)state;
     uint8_t buffer[16];
     const struct bytes name = {(const uint8_t *)"tables", 5};
     const struct bytes empty = {0};
@@ -21,9 +20,8 @@ static void text_is_appended_and_measured(void **state)
     assert_int_equal(writer.size, 4);
 }
 
-static void cut_text_is_marked_and_stays_utf8(void **state)
+UNIT_TEST(cut_text_is_marked_and_stays_utf8)
 {
-    (void)state;
     const char *text = "a\xe2\x82\xac\xf0\x9f\x98\x80\xc3\xa9z";
     uint8_t buffer[16];
     for (size_t capacity = 1; capacity <= strlen(text); capacity++) {
@@ -34,5 +32,3 @@ static void cut_text_is_marked_and_stays_utf8(void **state)
     }
     assert_bytes_equal(format_into(buffer, strlen(text) + 1, "%s", text), bytes_of_text(text));
 }
-
-TEST_MAIN(format, TEST(text_is_appended_and_measured), TEST(cut_text_is_marked_and_stays_utf8))

@@ -50,9 +50,8 @@ static void assert_same(const struct list *list, struct item *items, const struc
     assert_ptr_equal(last, model->count == 0 ? NULL : &items[model->order[model->count - 1]].link);
 }
 
-static void an_empty_list_has_no_first_last_or_front(void **state)
+UNIT_TEST(an_empty_list_has_no_first_last_or_front)
 {
-    (void)state;
     struct list list;
     list_init(&list);
     assert_true(list_is_empty(&list));
@@ -61,9 +60,8 @@ static void an_empty_list_has_no_first_last_or_front(void **state)
     assert_null(list_pop_front(&list));
 }
 
-static void the_item_is_found_from_its_link(void **state)
+UNIT_TEST(the_item_is_found_from_its_link)
 {
-    (void)state;
     struct item item = {.payload = 7};
     struct list list;
     list_init(&list);
@@ -71,9 +69,8 @@ static void the_item_is_found_from_its_link(void **state)
     assert_ptr_equal(LIST_ITEM(list_first(&list), struct item, link), &item);
 }
 
-static void pop_takes_from_the_front_in_push_order(void **state)
+UNIT_TEST(pop_takes_from_the_front_in_push_order)
 {
-    (void)state;
     struct item items[3] = {0};
     struct list list;
     list_init(&list);
@@ -114,9 +111,8 @@ static void step(struct list *list, struct item *items, struct model *model, uin
     }
 }
 
-static void random_operations_agree_with_an_array(void **state)
+UNIT_TEST(random_operations_agree_with_an_array)
 {
-    (void)state;
     struct item items[ITEM_COUNT] = {0};
     struct model model = {0};
     struct list list;
@@ -127,9 +123,8 @@ static void random_operations_agree_with_an_array(void **state)
     }
 }
 
-static void removing_twice_is_a_check(void **state)
+UNIT_TEST(removing_twice_is_a_check)
 {
-    (void)state;
     struct item items[2] = {0};
     struct list list;
     list_init(&list);
@@ -140,9 +135,8 @@ static void removing_twice_is_a_check(void **state)
     assert_int_equal(list.count, 1);
 }
 
-static void removing_the_sentinel_is_a_check(void **state)
+UNIT_TEST(removing_the_sentinel_is_a_check)
 {
-    (void)state;
     struct item item = {0};
     struct list list;
     list_init(&list);
@@ -150,9 +144,8 @@ static void removing_the_sentinel_is_a_check(void **state)
     expect_check_failure(list_remove(&list, &list.head));
 }
 
-static void stepping_from_a_removed_link_is_a_check(void **state)
+UNIT_TEST(stepping_from_a_removed_link_is_a_check)
 {
-    (void)state;
     struct item item = {0};
     struct list list;
     list_init(&list);
@@ -160,12 +153,3 @@ static void stepping_from_a_removed_link_is_a_check(void **state)
     list_remove(&list, &item.link);
     expect_check_failure((void)list_next(&list, &item.link));
 }
-
-TEST_MAIN(list,
-          TEST(an_empty_list_has_no_first_last_or_front),
-          TEST(the_item_is_found_from_its_link),
-          TEST(pop_takes_from_the_front_in_push_order),
-          TEST(random_operations_agree_with_an_array),
-          TEST(removing_twice_is_a_check),
-          TEST(removing_the_sentinel_is_a_check),
-          TEST(stepping_from_a_removed_link_is_a_check))

@@ -128,9 +128,8 @@ static void pass_race(struct rig *rig)
 }
 
 /* Goal: a table that has all columns is left alone. */
-static void a_table_that_fits_is_left_alone(void **state)
+UNIT_TEST(a_table_that_fits_is_left_alone)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     expect_call(&rig, &bigquery_get_table_method);
@@ -141,9 +140,8 @@ static void a_table_that_fits_is_left_alone(void **state)
 }
 
 /* Goal: what is lacking is added on condition that the table is what was seen. */
-static void what_is_lacking_is_added_for_the_etag(void **state)
+UNIT_TEST(what_is_lacking_is_added_for_the_etag)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     expect_call(&rig, &bigquery_get_table_method);
@@ -159,7 +157,7 @@ static void what_is_lacking_is_added_for_the_etag(void **state)
 }
 
 /* Goal: who loses a race looks again; five times. Method: each answer of a race. */
-static void a_lost_race_is_looked_at_again(void **state)
+UNIT_TEST(a_lost_race_is_looked_at_again)
 {
     static const struct {
         enum port_code code;
@@ -170,7 +168,6 @@ static void a_lost_race_is_looked_at_again(void **state)
         {PORT_PERMISSION_DENIED, BIGQUERY_REASON_RATE_LIMIT_EXCEEDED},
         {PORT_NOT_FOUND, BIGQUERY_REASON_NONE},
     };
-    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     for (size_t i = 0; i < ARRAY_COUNT(races); i++) {
@@ -197,9 +194,8 @@ static void pass_backoff(struct rig *rig, uint32_t failures)
     pass_pause(rig, pause.min, pause.max);
 }
 
-static void transient_errors_of_a_patch_use_the_retry_budget(void **state)
+UNIT_TEST(transient_errors_of_a_patch_use_the_retry_budget)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     for (uint32_t failures = 0; failures < 3; failures++) {
@@ -216,9 +212,8 @@ static void transient_errors_of_a_patch_use_the_retry_budget(void **state)
 }
 
 /* Goal: an answer that is lost is cleared up by the next look. */
-static void a_lost_answer_is_cleared_up_by_a_look(void **state)
+UNIT_TEST(a_lost_answer_is_cleared_up_by_a_look)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     expect_call(&rig, &bigquery_get_table_method);
@@ -233,9 +228,8 @@ static void a_lost_answer_is_cleared_up_by_a_look(void **state)
 }
 
 /* Goal: a creation is tried again for what is transient and for a rate (ADR-0071), by the schedule. */
-static void a_creation_is_tried_again(void **state)
+UNIT_TEST(a_creation_is_tried_again)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_CREATE);
     expect_call(&rig, &bigquery_insert_table_method);
@@ -254,7 +248,7 @@ static void a_creation_is_tried_again(void **state)
 }
 
 /* Goal: another who was first is as good; what no retry mends fails. Method: each code of a creation. */
-static void a_creation_ends_by_its_code(void **state)
+UNIT_TEST(a_creation_ends_by_its_code)
 {
     static const struct {
         enum port_code code;
@@ -266,7 +260,6 @@ static void a_creation_ends_by_its_code(void **state)
         {PORT_PERMISSION_DENIED, BIGQUERY_REASON_QUOTA_EXCEEDED, RECONCILE_FAILED},
         {PORT_INVALID_ARGUMENT, BIGQUERY_REASON_NONE, RECONCILE_FAILED},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct rig rig;
         begin(&rig, RECONCILE_CREATE);
@@ -278,9 +271,8 @@ static void a_creation_ends_by_its_code(void **state)
 }
 
 /* Goal: a table that is not there is created if that is allowed; who was first may have wanted other columns. */
-static void a_missing_table_is_created_or_looked_at_again(void **state)
+UNIT_TEST(a_missing_table_is_created_or_looked_at_again)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     expect_call(&rig, &bigquery_get_table_method);
@@ -309,9 +301,8 @@ static void a_missing_table_is_created_or_looked_at_again(void **state)
 }
 
 /* Goal: what may not be changed fails and names its column. */
-static void a_conflict_names_its_column(void **state)
+UNIT_TEST(a_conflict_names_its_column)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     rig.options.rules.allow_new = false;
@@ -324,9 +315,8 @@ static void a_conflict_names_its_column(void **state)
 }
 
 /* Goal: a look is repeated as a client repeats it, and fails for good otherwise. */
-static void a_look_is_tried_again(void **state)
+UNIT_TEST(a_look_is_tried_again)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     for (uint32_t i = 0; i < 2; i++) {
@@ -342,9 +332,8 @@ static void a_look_is_tried_again(void **state)
 }
 
 /* Goal: a close cancels what is on its way, and the machine can begin anew. */
-static void a_close_rests(void **state)
+UNIT_TEST(a_close_rests)
 {
-    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     expect_call(&rig, &bigquery_get_table_method);
@@ -360,16 +349,3 @@ static void a_close_rests(void **state)
     assert_int_equal(step(&rig), RECONCILE_CREATED);
     end(&rig);
 }
-
-TEST_MAIN(reconcile,
-          TEST(a_table_that_fits_is_left_alone),
-          TEST(what_is_lacking_is_added_for_the_etag),
-          TEST(a_lost_race_is_looked_at_again),
-          TEST(transient_errors_of_a_patch_use_the_retry_budget),
-          TEST(a_lost_answer_is_cleared_up_by_a_look),
-          TEST(a_creation_is_tried_again),
-          TEST(a_creation_ends_by_its_code),
-          TEST(a_missing_table_is_created_or_looked_at_again),
-          TEST(a_conflict_names_its_column),
-          TEST(a_look_is_tried_again),
-          TEST(a_close_rests))

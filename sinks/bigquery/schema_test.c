@@ -58,11 +58,10 @@ static struct bytes description_of(struct columns *columns, const char *text)
 /* --- reading ----------------------------------------------------------------------------------- */
 
 /* Goal: the n-th column is field n, of the wire type that its type has. */
-static void the_nth_column_is_field_n(void **state)
+UNIT_TEST(the_nth_column_is_field_n)
 {
     static const enum bigquery_proto_type types[] = {
         BIGQUERY_TYPE_STRING, BIGQUERY_TYPE_BYTES, BIGQUERY_TYPE_INT64, BIGQUERY_TYPE_STRING};
-    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct columns columns;
@@ -84,10 +83,9 @@ static void the_nth_column_is_field_n(void **state)
 }
 
 /* Goal: what is no description changes nothing. Method: each way to be none, and no memory. */
-static void what_is_no_description_changes_nothing(void **state)
+UNIT_TEST(what_is_no_description_changes_nothing)
 {
     static const char *const texts[] = {"", "aSn aBn", "-Sn", "a?n", "aXn", "aSx"};
-    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct columns columns;
@@ -108,9 +106,8 @@ static void what_is_no_description_changes_nothing(void **state)
 }
 
 /* Goal: a schema that is moved is whole, and what it replaces is given back. */
-static void a_schema_that_is_moved_is_whole(void **state)
+UNIT_TEST(a_schema_that_is_moved_is_whole)
 {
-    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct columns columns;
@@ -140,7 +137,7 @@ static void assert_columns(const struct bigquery_table_schema *schema, const cha
 }
 
 /* Goal: the rules of SchemaUnifier. Method: a table of pairs, under each permission. */
-static void columns_are_united_by_the_rules(void **state)
+UNIT_TEST(columns_are_united_by_the_rules)
 {
     static const struct {
         const char *there;
@@ -166,7 +163,6 @@ static void columns_are_united_by_the_rules(void **state)
         {"aSr", "aSn bIr", {true, true}, BIGQUERY_UNION_CHANGED, "aSn bIn"},
         {"", "aSn", {true, false}, BIGQUERY_UNION_CHANGED, "aSn"},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct columns there;
         struct columns wanted;
@@ -186,9 +182,8 @@ static void columns_are_united_by_the_rules(void **state)
 }
 
 /* Goal: uniting again changes nothing. */
-static void what_is_united_is_so(void **state)
+UNIT_TEST(what_is_united_is_so)
 {
-    (void)state;
     struct columns there;
     struct columns wanted;
     static struct bigquery_united first;
@@ -200,10 +195,3 @@ static void what_is_united_is_so(void **state)
     assert_columns(&first.schema, "aSr dBr bSn cIp");
     assert_int_equal(bigquery_unite(&first.schema, more, rules, &second), BIGQUERY_UNION_UNCHANGED);
 }
-
-TEST_MAIN(schema,
-          TEST(the_nth_column_is_field_n),
-          TEST(what_is_no_description_changes_nothing),
-          TEST(a_schema_that_is_moved_is_whole),
-          TEST(columns_are_united_by_the_rules),
-          TEST(what_is_united_is_so))

@@ -30,9 +30,8 @@ static struct host *open_writer(struct fixture *fixture)
     return fixture_open(fixture, bigtable_bulk.writer);
 }
 
-static void only_consecutive_rejections_fail_the_job(void **state)
+UNIT_TEST(only_consecutive_rejections_fail_the_job)
 {
-    (void)state;
     const struct bigtable_entry_result rejected = {
         0, &(struct rpc_status){.code = PORT_INVALID_ARGUMENT}};
     struct fixture fixture;
@@ -47,9 +46,8 @@ static void only_consecutive_rejections_fail_the_job(void **state)
     host_fini(host);
 }
 
-static void an_index_outside_the_batch_fails_the_job(void **state)
+UNIT_TEST(an_index_outside_the_batch_fails_the_job)
 {
-    (void)state;
     for (int64_t index = -1; index <= 1; index += 2) {
         struct fixture fixture;
         struct host *host = open_writer(&fixture);
@@ -69,9 +67,8 @@ static void assert_refused(const struct fixture *fixture, const char *part)
     assert_non_null(strstr((const char *)text, part));
 }
 
-static void a_refusal_names_its_option(void **state)
+UNIT_TEST(a_refusal_names_its_option)
 {
-    (void)state;
     struct fixture fixture;
     fixture_init(&fixture, &bigtable_bulk);
     fixture.options[BIGTABLE_WRITE_MODE].number = BIGTABLE_AGGREGATE;
@@ -86,8 +83,3 @@ static void a_refusal_names_its_option(void **state)
     fixture.options[BULK_BATCH_ELEMENT_COUNT].number = 20000;
     assert_refused(&fixture, "batch_element_count");
 }
-
-TEST_MAIN(bigtable_bulk_writer,
-          TEST(only_consecutive_rejections_fail_the_job),
-          TEST(an_index_outside_the_batch_fails_the_job),
-          TEST(a_refusal_names_its_option))

@@ -44,9 +44,8 @@ static void assert_accepted(const struct sink_type *type,
     assert_int_equal(message.size, 0);
 }
 
-static void the_defaults_are_accepted(void **state)
+UNIT_TEST(the_defaults_are_accepted)
 {
-    (void)state;
     struct sink_option_value options[CLOUDTASKS_OPTION_COUNT];
     test_options(options);
     assert_accepted(&cloudtasks_at_least_once_unnamed, options, &good_job);
@@ -56,9 +55,8 @@ static void the_defaults_are_accepted(void **state)
     assert_accepted(&cloudtasks_at_least_once_unnamed, options, &bare);
 }
 
-static void every_gate_of_the_job_is_named(void **state)
+UNIT_TEST(every_gate_of_the_job_is_named)
 {
-    (void)state;
     static const struct {
         struct sink_job job;
         const char *expected;
@@ -99,9 +97,8 @@ static void every_gate_of_the_job_is_named(void **state)
     }
 }
 
-static void every_number_is_held_to_its_bounds(void **state)
+UNIT_TEST(every_number_is_held_to_its_bounds)
 {
-    (void)state;
     struct sink_option_value options[CLOUDTASKS_OPTION_COUNT];
     for (uint32_t i = 1; i < CLOUDTASKS_OPTION_COUNT; i++) {
         uint8_t data[512];
@@ -135,9 +132,8 @@ static void every_number_is_held_to_its_bounds(void **state)
                    "name_retention: 0 ns is not within 1000000 ns to 777600000000000 ns");
 }
 
-static void options_must_agree(void **state)
+UNIT_TEST(options_must_agree)
 {
-    (void)state;
     struct sink_option_value options[CLOUDTASKS_OPTION_COUNT];
     test_options(options);
     options[CLOUDTASKS_OPTION_RETRY_MAX_BACKOFF].number = MS(99);
@@ -164,9 +160,8 @@ static void options_must_agree(void **state)
     assert_accepted(&cloudtasks_exactly_once, options, &good_job);
 }
 
-static void a_queue_must_be_a_queue(void **state)
+UNIT_TEST(a_queue_must_be_a_queue)
 {
-    (void)state;
     static const char *const bad[] = {"",
                                       "q",
                                       "projects/p/locations/l/queues/",
@@ -189,9 +184,8 @@ static void a_queue_must_be_a_queue(void **state)
     assert_accepted(&cloudtasks_at_least_once_unnamed, options, &good_job);
 }
 
-static void tables_are_complete(void **state)
+UNIT_TEST(tables_are_complete)
 {
-    (void)state;
     static const struct sink_type *const types[] = {&cloudtasks_at_least_once_unnamed,
                                                     &cloudtasks_at_least_once_named,
                                                     &cloudtasks_exactly_once};
@@ -219,11 +213,3 @@ static void tables_are_complete(void **state)
     }
     assert_true(cloudtasks_options[CLOUDTASKS_OPTION_QUEUE].required);
 }
-
-TEST_MAIN(cloudtasks_sinks,
-          TEST(the_defaults_are_accepted),
-          TEST(every_gate_of_the_job_is_named),
-          TEST(every_number_is_held_to_its_bounds),
-          TEST(options_must_agree),
-          TEST(a_queue_must_be_a_queue),
-          TEST(tables_are_complete))

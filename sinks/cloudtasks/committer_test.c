@@ -94,9 +94,8 @@ static bool returned(const struct host *host)
     return host->counts[SINK_EFFECT_COMMIT_RETURNED] > 0;
 }
 
-static void the_named_task_is_created_and_left_unsignalled(void **state)
+UNIT_TEST(the_named_task_is_created_and_left_unsignalled)
 {
-    (void)state;
     struct host host;
     begin_open(&host, 1);
     commit(&host);
@@ -126,9 +125,8 @@ static void the_named_task_is_created_and_left_unsignalled(void **state)
     end(&host);
 }
 
-static void an_empty_commit_returns_at_once(void **state)
+UNIT_TEST(an_empty_commit_returns_at_once)
 {
-    (void)state;
     struct host host;
     begin_open(&host, 0);
     commit(&host);
@@ -192,9 +190,8 @@ static void assert_expected(struct host *host, enum expectation expected)
     }
 }
 
-static void every_code_of_the_matrix_is_judged(void **state)
+UNIT_TEST(every_code_of_the_matrix_is_judged)
 {
-    (void)state;
     for (enum port_code code = PORT_OK; code < PORT_CODE_COUNT; code++) {
         struct host host;
         begin_open(&host, 1);
@@ -209,9 +206,8 @@ static void every_code_of_the_matrix_is_judged(void **state)
     }
 }
 
-static void chains_are_classified_by_any_and_by_first(void **state)
+UNIT_TEST(chains_are_classified_by_any_and_by_first)
 {
-    (void)state;
     static const struct {
         enum port_code outer;
         enum port_code inner;
@@ -239,9 +235,8 @@ static void chains_are_classified_by_any_and_by_first(void **state)
     }
 }
 
-static void budgets_are_separate_and_count_the_first_attempt(void **state)
+UNIT_TEST(budgets_are_separate_and_count_the_first_attempt)
 {
-    (void)state;
     struct host host;
     begin_open(&host, 1);
     commit(&host);
@@ -273,9 +268,8 @@ static void budgets_are_separate_and_count_the_first_attempt(void **state)
     end(&host);
 }
 
-static void a_lost_answer_then_already_exists_is_one_commit(void **state)
+UNIT_TEST(a_lost_answer_then_already_exists_is_one_commit)
 {
-    (void)state;
     struct host host;
     begin_open(&host, 1);
     commit(&host);
@@ -293,9 +287,8 @@ static void a_lost_answer_then_already_exists_is_one_commit(void **state)
     end(&host);
 }
 
-static void concurrency_counts_those_in_backoff(void **state)
+UNIT_TEST(concurrency_counts_those_in_backoff)
 {
-    (void)state;
     struct host host;
     begin(&host, 5);
     user.options[CLOUDTASKS_OPTION_MAX_IN_FLIGHT_TASKS].number = 2;
@@ -316,9 +309,8 @@ static void concurrency_counts_those_in_backoff(void **state)
     end(&host);
 }
 
-static void room_bounds_the_sends_of_a_step(void **state)
+UNIT_TEST(room_bounds_the_sends_of_a_step)
 {
-    (void)state;
     struct host host;
     begin_open(&host, 20);
     host.send_room = 3;
@@ -333,9 +325,8 @@ static void room_bounds_the_sends_of_a_step(void **state)
 /* Age at which an envelope expires: 54 min 40 s. */
 #define WINDOW SECONDS(54 * 60 + 40)
 
-static void the_deadline_is_strict(void **state)
+UNIT_TEST(the_deadline_is_strict)
 {
-    (void)state;
     for (uint32_t late = 0; late <= 1; late++) {
         struct host host;
         begin_open(&host, 1);
@@ -347,9 +338,8 @@ static void the_deadline_is_strict(void **state)
     }
 }
 
-static void every_attempt_checks_the_deadline(void **state)
+UNIT_TEST(every_attempt_checks_the_deadline)
 {
-    (void)state;
     struct host host;
     begin_open(&host, 1);
     host.now.wall += WINDOW - MS(100);
@@ -363,9 +353,8 @@ static void every_attempt_checks_the_deadline(void **state)
     end(&host);
 }
 
-static void a_send_that_waited_for_room_checks_again(void **state)
+UNIT_TEST(a_send_that_waited_for_room_checks_again)
 {
-    (void)state;
     struct host host;
     begin_open(&host, 1);
     host.send_room = 0;
@@ -380,9 +369,8 @@ static void a_send_that_waited_for_room_checks_again(void **state)
     end(&host);
 }
 
-static void todays_options_tighten_the_deadline_and_never_loosen_it(void **state)
+UNIT_TEST(todays_options_tighten_the_deadline_and_never_loosen_it)
 {
-    (void)state;
     struct host host;
     begin(&host, 1);
     user.options[CLOUDTASKS_OPTION_NAME_RETENTION].number = MINUTES(30);
@@ -400,9 +388,8 @@ static void todays_options_tighten_the_deadline_and_never_loosen_it(void **state
     end(&host);
 }
 
-static void assume_committed_signals_only_what_has_expired(void **state)
+UNIT_TEST(assume_committed_signals_only_what_has_expired)
 {
-    (void)state;
     struct host host;
     begin(&host, 2);
     user.options[CLOUDTASKS_OPTION_EXPIRED_ENVELOPE_POLICY].number =
@@ -424,9 +411,8 @@ static void assume_committed_signals_only_what_has_expired(void **state)
     end(&host);
 }
 
-static void many_expired_envelopes_do_not_overflow_the_list(void **state)
+UNIT_TEST(many_expired_envelopes_do_not_overflow_the_list)
 {
-    (void)state;
     struct host host;
     begin(&host, REQUESTS_MAX);
     user.options[CLOUDTASKS_OPTION_EXPIRED_ENVELOPE_POLICY].number =
@@ -441,9 +427,8 @@ static void many_expired_envelopes_do_not_overflow_the_list(void **state)
     end(&host);
 }
 
-static void drop_finalises_without_a_send_or_signal(void **state)
+UNIT_TEST(drop_finalises_without_a_send_or_signal)
 {
-    (void)state;
     struct host host;
     begin(&host, 4);
     user.options[CLOUDTASKS_OPTION_EXPIRED_ENVELOPE_POLICY].number = CLOUDTASKS_EXPIRY_DROP;
@@ -457,9 +442,8 @@ static void drop_finalises_without_a_send_or_signal(void **state)
     end(&host);
 }
 
-static void create_anyway_sends_and_counts_each_attempt(void **state)
+UNIT_TEST(create_anyway_sends_and_counts_each_attempt)
 {
-    (void)state;
     struct host host;
     begin(&host, 1);
     user.options[CLOUDTASKS_OPTION_EXPIRED_ENVELOPE_POLICY].number =
@@ -477,9 +461,8 @@ static void create_anyway_sends_and_counts_each_attempt(void **state)
 }
 
 /* A bad envelope behind good ones: nothing of the commit may leave, under any policy. */
-static void one_bad_envelope_stops_the_whole_commit(void **state)
+UNIT_TEST(one_bad_envelope_stops_the_whole_commit)
 {
-    (void)state;
     for (uint8_t policy = 0; policy < CLOUDTASKS_EXPIRY_COUNT; policy++) {
         for (int foreign = 0; foreign <= 1; foreign++) {
             struct host host;
@@ -504,9 +487,8 @@ static void one_bad_envelope_stops_the_whole_commit(void **state)
     }
 }
 
-static void a_failure_cancels_the_rest_and_signals_nothing_of_it(void **state)
+UNIT_TEST(a_failure_cancels_the_rest_and_signals_nothing_of_it)
 {
-    (void)state;
     struct host host;
     begin_open(&host, 3);
     commit(&host);
@@ -522,9 +504,8 @@ static void a_failure_cancels_the_rest_and_signals_nothing_of_it(void **state)
 }
 
 /* The sends of the step that fails must still be readable after it. */
-static void a_failure_in_the_step_that_sends_keeps_the_sent_bytes(void **state)
+UNIT_TEST(a_failure_in_the_step_that_sends_keeps_the_sent_bytes)
 {
-    (void)state;
     struct host host;
     begin(&host, 1);
     struct sink_commit_request young = requests[0];
@@ -556,9 +537,8 @@ static void begin_reading(struct host *host, nanos retention)
     assert_int_equal(host_count(host, SINK_EFFECT_OPENED), 0);
 }
 
-static void the_queue_must_remember_as_long_as_the_option_says(void **state)
+UNIT_TEST(the_queue_must_remember_as_long_as_the_option_says)
 {
-    (void)state;
     static const struct {
         nanos retention;
         int64_t seconds; /* 0: absent */
@@ -592,9 +572,8 @@ static void the_queue_must_remember_as_long_as_the_option_says(void **state)
     }
 }
 
-static void an_unreadable_queue_is_refused_after_its_retries(void **state)
+UNIT_TEST(an_unreadable_queue_is_refused_after_its_retries)
 {
-    (void)state;
     for (enum port_code code = PORT_CANCELLED; code < PORT_CODE_COUNT; code++) {
         struct host host;
         begin_reading(&host, HOURS(1));
@@ -615,9 +594,8 @@ static void an_unreadable_queue_is_refused_after_its_retries(void **state)
     }
 }
 
-static void a_silent_queue_is_asked_again(void **state)
+UNIT_TEST(a_silent_queue_is_asked_again)
 {
-    (void)state;
     struct host host;
     begin_reading(&host, HOURS(1));
     host_fire(&host);
@@ -685,9 +663,8 @@ static bool story(struct host *host, uint32_t stop_after)
     return !host->failed;
 }
 
-static void close_at_every_moment_cancels_and_sends_nothing_more(void **state)
+UNIT_TEST(close_at_every_moment_cancels_and_sends_nothing_more)
 {
-    (void)state;
     for (uint32_t stop = 0; stop <= 14; stop++) {
         struct host host;
         begin(&host, 3);
@@ -709,9 +686,8 @@ static void close_at_every_moment_cancels_and_sends_nothing_more(void **state)
     }
 }
 
-static void close_with_more_cancels_than_a_list_holds_goes_on_with_more(void **state)
+UNIT_TEST(close_with_more_cancels_than_a_list_holds_goes_on_with_more)
 {
-    (void)state;
     for (int fails = 0; fails <= 1; fails++) {
         struct host host;
         begin_open(&host, REQUESTS_MAX);
@@ -730,9 +706,8 @@ static void close_with_more_cancels_than_a_list_holds_goes_on_with_more(void **s
     }
 }
 
-static void attempts_that_expire_together_do_not_overflow_the_list(void **state)
+UNIT_TEST(attempts_that_expire_together_do_not_overflow_the_list)
 {
-    (void)state;
     struct host host;
     begin_open(&host, REQUESTS_MAX);
     host.send_room = 300;
@@ -749,9 +724,8 @@ static void attempts_that_expire_together_do_not_overflow_the_list(void **state)
     end(&host);
 }
 
-static void an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing(void **state)
+UNIT_TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing)
 {
-    (void)state;
     bool done = false;
     for (uint64_t n = 1; !done; n++) {
         struct host host;
@@ -768,9 +742,8 @@ static void an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing(void **st
     }
 }
 
-static void unusable_options_are_refused_at_init(void **state)
+UNIT_TEST(unusable_options_are_refused_at_init)
 {
-    (void)state;
     struct host host;
     begin(&host, 1);
     user.options[CLOUDTASKS_OPTION_REQUEST_TIMEOUT].number = 0;
@@ -779,9 +752,8 @@ static void unusable_options_are_refused_at_init(void **state)
 }
 
 /* Valid bytes whose origin lies so far ahead that today's window would overflow. */
-static void an_origin_beyond_time_is_refused(void **state)
+UNIT_TEST(an_origin_beyond_time_is_refused)
 {
-    (void)state;
     struct host host;
     begin_open(&host, 1);
     uint8_t data[1024];
@@ -800,9 +772,8 @@ static void an_origin_beyond_time_is_refused(void **state)
     end(&host);
 }
 
-static void notices_mean_nothing_and_broken_contracts_are_checks(void **state)
+UNIT_TEST(notices_mean_nothing_and_broken_contracts_are_checks)
 {
-    (void)state;
     static const enum sink_event_kind unexpected[] = {SINK_EVENT_NONE,
                                                       SINK_EVENT_OPEN,
                                                       SINK_EVENT_RECORD,
@@ -822,34 +793,3 @@ static void notices_mean_nothing_and_broken_contracts_are_checks(void **state)
     expect_check_failure(commit(&host));
     end(&host);
 }
-
-TEST_MAIN(committer,
-          TEST(the_named_task_is_created_and_left_unsignalled),
-          TEST(an_empty_commit_returns_at_once),
-          TEST(every_code_of_the_matrix_is_judged),
-          TEST(chains_are_classified_by_any_and_by_first),
-          TEST(budgets_are_separate_and_count_the_first_attempt),
-          TEST(a_lost_answer_then_already_exists_is_one_commit),
-          TEST(concurrency_counts_those_in_backoff),
-          TEST(room_bounds_the_sends_of_a_step),
-          TEST(the_deadline_is_strict),
-          TEST(every_attempt_checks_the_deadline),
-          TEST(a_send_that_waited_for_room_checks_again),
-          TEST(todays_options_tighten_the_deadline_and_never_loosen_it),
-          TEST(assume_committed_signals_only_what_has_expired),
-          TEST(many_expired_envelopes_do_not_overflow_the_list),
-          TEST(drop_finalises_without_a_send_or_signal),
-          TEST(create_anyway_sends_and_counts_each_attempt),
-          TEST(one_bad_envelope_stops_the_whole_commit),
-          TEST(a_failure_cancels_the_rest_and_signals_nothing_of_it),
-          TEST(a_failure_in_the_step_that_sends_keeps_the_sent_bytes),
-          TEST(the_queue_must_remember_as_long_as_the_option_says),
-          TEST(an_unreadable_queue_is_refused_after_its_retries),
-          TEST(a_silent_queue_is_asked_again),
-          TEST(close_at_every_moment_cancels_and_sends_nothing_more),
-          TEST(close_with_more_cancels_than_a_list_holds_goes_on_with_more),
-          TEST(attempts_that_expire_together_do_not_overflow_the_list),
-          TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing),
-          TEST(unusable_options_are_refused_at_init),
-          TEST(an_origin_beyond_time_is_refused),
-          TEST(notices_mean_nothing_and_broken_contracts_are_checks))

@@ -53,9 +53,8 @@ static void reseal(uint8_t *data, size_t size)
     byte_writer_u32_be(&writer, digest_checksum((struct bytes){data + 4, size - 8}));
 }
 
-static void what_is_encoded_is_decoded(void **state)
+UNIT_TEST(what_is_encoded_is_decoded)
 {
-    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     struct envelope envelope;
@@ -73,9 +72,8 @@ static void what_is_encoded_is_decoded(void **state)
     assert_bytes_equal(task->http_request->body, BYTES_LITERAL("b"));
 }
 
-static void the_frame_has_a_fixed_part_of_32_bytes_and_the_magic_in_front(void **state)
+UNIT_TEST(the_frame_has_a_fixed_part_of_32_bytes_and_the_magic_in_front)
 {
-    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     struct envelope envelope;
@@ -84,9 +82,8 @@ static void the_frame_has_a_fixed_part_of_32_bytes_and_the_magic_in_front(void *
     assert_bytes_equal(((struct bytes){data, 8}), BYTES_LITERAL("\0\0\0\1CTSE"));
 }
 
-static void every_cut_is_refused(void **state)
+UNIT_TEST(every_cut_is_refused)
 {
-    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     for (size_t cut = 0; cut < size; cut++) {
@@ -95,9 +92,8 @@ static void every_cut_is_refused(void **state)
     }
 }
 
-static void bytes_behind_the_end_are_refused(void **state)
+UNIT_TEST(bytes_behind_the_end_are_refused)
 {
-    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     data[size] = 0;
@@ -105,9 +101,8 @@ static void bytes_behind_the_end_are_refused(void **state)
     assert_int_equal(envelope_decode((struct bytes){data, size + 1}, &envelope), ERR_CORRUPT);
 }
 
-static void every_flipped_bit_is_refused(void **state)
+UNIT_TEST(every_flipped_bit_is_refused)
 {
-    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     for (size_t i = 0; i < 8 * size; i++) {
@@ -118,9 +113,8 @@ static void every_flipped_bit_is_refused(void **state)
     }
 }
 
-static void another_version_is_named_as_such(void **state)
+UNIT_TEST(another_version_is_named_as_such)
 {
-    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     data[3] = 2;
@@ -129,9 +123,8 @@ static void another_version_is_named_as_such(void **state)
 }
 
 /* Also with a right checksum: whoever can write the bytes can seal them. */
-static void sealed_nonsense_is_refused(void **state)
+UNIT_TEST(sealed_nonsense_is_refused)
 {
-    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     struct envelope envelope;
@@ -170,9 +163,8 @@ static void sealed_nonsense_is_refused(void **state)
     assert_int_equal(envelope_decode((struct bytes){data, size}, &envelope), ERR_OK);
 }
 
-static void parts_of_a_wrong_size_are_refused(void **state)
+UNIT_TEST(parts_of_a_wrong_size_are_refused)
 {
-    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     struct envelope envelope;
@@ -188,9 +180,8 @@ static void parts_of_a_wrong_size_are_refused(void **state)
     assert_int_equal(envelope_decode((struct bytes){data, size}, &envelope), ERR_INVALID);
 }
 
-static void identities_have_their_form(void **state)
+UNIT_TEST(identities_have_their_form)
 {
-    (void)state;
     struct identity a;
     struct identity b;
     identity_of_key(&a, BYTES_LITERAL("abc"));
@@ -204,14 +195,3 @@ static void identities_have_their_form(void **state)
     assert_false(identity_name_is_valid(BYTES_LITERAL("q"), BYTES_LITERAL("q/tasks/abc")));
     expect_check_failure(identity_of_key(&a, (struct bytes){0}));
 }
-
-TEST_MAIN(envelope,
-          TEST(what_is_encoded_is_decoded),
-          TEST(the_frame_has_a_fixed_part_of_32_bytes_and_the_magic_in_front),
-          TEST(every_cut_is_refused),
-          TEST(bytes_behind_the_end_are_refused),
-          TEST(every_flipped_bit_is_refused),
-          TEST(another_version_is_named_as_such),
-          TEST(sealed_nonsense_is_refused),
-          TEST(parts_of_a_wrong_size_are_refused),
-          TEST(identities_have_their_form))

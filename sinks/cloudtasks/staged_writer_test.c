@@ -36,9 +36,8 @@ static uint32_t length(const struct sink_committable *list)
     return count;
 }
 
-static void records_become_envelopes_at_the_barrier_and_nothing_is_sent(void **state)
+UNIT_TEST(records_become_envelopes_at_the_barrier_and_nothing_is_sent)
 {
-    (void)state;
     struct host host;
     begin(&host, false);
     open_it(&host);
@@ -75,9 +74,8 @@ static void records_become_envelopes_at_the_barrier_and_nothing_is_sent(void **s
     host_fini(&host);
 }
 
-static void unkeyed_names_are_fresh_and_keyed_ones_are_not(void **state)
+UNIT_TEST(unkeyed_names_are_fresh_and_keyed_ones_are_not)
 {
-    (void)state;
     for (int keyed = 0; keyed <= 1; keyed++) {
         struct host host;
         begin(&host, keyed != 0);
@@ -93,9 +91,8 @@ static void unkeyed_names_are_fresh_and_keyed_ones_are_not(void **state)
     }
 }
 
-static void every_failure_of_a_record_fails_the_job(void **state)
+UNIT_TEST(every_failure_of_a_record_fails_the_job)
 {
-    (void)state;
     static const struct {
         const char *key;
         const char *value;
@@ -141,9 +138,8 @@ static size_t task_size_of(size_t padding)
     return size;
 }
 
-static void a_task_of_exactly_the_limit_is_staged_and_one_more_byte_is_not(void **state)
+UNIT_TEST(a_task_of_exactly_the_limit_is_staged_and_one_more_byte_is_not)
 {
-    (void)state;
     const size_t padding = 99000 + (100000 - task_size_of(99000));
     assert_int_equal(task_size_of(padding), 100000);
     struct host host;
@@ -155,9 +151,8 @@ static void a_task_of_exactly_the_limit_is_staged_and_one_more_byte_is_not(void 
     host_fini(&host);
 }
 
-static void the_count_cap_fails_without_waiting_and_is_freed_by_the_barrier(void **state)
+UNIT_TEST(the_count_cap_fails_without_waiting_and_is_freed_by_the_barrier)
 {
-    (void)state;
     struct host host;
     begin(&host, false);
     user.options[CLOUDTASKS_OPTION_MAX_STAGED_TASKS].number = 2;
@@ -176,9 +171,8 @@ static void the_count_cap_fails_without_waiting_and_is_freed_by_the_barrier(void
     host_fini(&host);
 }
 
-static void the_byte_cap_charges_256_more_per_task(void **state)
+UNIT_TEST(the_byte_cap_charges_256_more_per_task)
 {
-    (void)state;
     const size_t charge = task_size_of(10) + 256;
     for (uint64_t short_by = 0; short_by <= 1; short_by++) {
         struct host host;
@@ -193,9 +187,8 @@ static void the_byte_cap_charges_256_more_per_task(void **state)
     }
 }
 
-static void a_clock_beyond_time_fails(void **state)
+UNIT_TEST(a_clock_beyond_time_fails)
 {
-    (void)state;
     struct host host;
     begin(&host, false);
     open_it(&host);
@@ -205,9 +198,8 @@ static void a_clock_beyond_time_fails(void **state)
     host_fini(&host);
 }
 
-static void restored_state_and_bad_options_are_refused(void **state)
+UNIT_TEST(restored_state_and_bad_options_are_refused)
 {
-    (void)state;
     struct host host;
     begin(&host, false);
     assert_int_equal(host_init(&host, &cloudtasks_staged_writer_half, &user.env), ERR_OK);
@@ -222,9 +214,8 @@ static void restored_state_and_bad_options_are_refused(void **state)
     host_fini(&host);
 }
 
-static void an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing(void **state)
+UNIT_TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing)
 {
-    (void)state;
     for (uint64_t n = 1; n <= 3; n++) {
         struct host host;
         begin(&host, false);
@@ -238,14 +229,3 @@ static void an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing(void **st
         host_fini(&host);
     }
 }
-
-TEST_MAIN(staged_writer,
-          TEST(records_become_envelopes_at_the_barrier_and_nothing_is_sent),
-          TEST(unkeyed_names_are_fresh_and_keyed_ones_are_not),
-          TEST(every_failure_of_a_record_fails_the_job),
-          TEST(a_task_of_exactly_the_limit_is_staged_and_one_more_byte_is_not),
-          TEST(the_count_cap_fails_without_waiting_and_is_freed_by_the_barrier),
-          TEST(the_byte_cap_charges_256_more_per_task),
-          TEST(a_clock_beyond_time_fails),
-          TEST(restored_state_and_bad_options_are_refused),
-          TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing))

@@ -57,9 +57,8 @@ static void assert_task_sent(const struct host *host)
     assert_memory_equal(send->bytes + send->size - task.size, task.data, task.size);
 }
 
-static void the_eager_writers_keep_every_field(void **state)
+UNIT_TEST(the_eager_writers_keep_every_field)
 {
-    (void)state;
     for (int named = 0; named <= 1; named++) {
         struct test_user *user = create_user(named);
         struct host host;
@@ -71,9 +70,8 @@ static void the_eager_writers_keep_every_field(void **state)
     }
 }
 
-static void a_committable_keeps_every_field(void **state)
+UNIT_TEST(a_committable_keeps_every_field)
 {
-    (void)state;
     struct test_user *user = create_user(true);
     struct host host;
     start(&host, &cloudtasks_staged_writer_half, user);
@@ -90,7 +88,3 @@ static void a_committable_keeps_every_field(void **state)
     host_forget(&request);
     free(user);
 }
-
-TEST_MAIN(task_fields,
-          TEST(the_eager_writers_keep_every_field),
-          TEST(a_committable_keeps_every_field))

@@ -25,9 +25,8 @@ static void seal(uint8_t *frame, size_t size)
     byte_writer_u32_be(&writer, digest_checksum((struct bytes){frame, size - 4}));
 }
 
-static void a_committable_is_read_as_it_was_written(void **state)
+UNIT_TEST(a_committable_is_read_as_it_was_written)
 {
-    (void)state;
     uint8_t frame[FRAME_MAX];
     struct unit_frame read = {0};
     const size_t size = unit_frame_size(&example);
@@ -42,9 +41,8 @@ static void a_committable_is_read_as_it_was_written(void **state)
 }
 
 /* Goal: no other bytes pass for a committable. Method: cut it everywhere, flip every bit. */
-static void a_spoilt_committable_is_refused(void **state)
+UNIT_TEST(a_spoilt_committable_is_refused)
 {
-    (void)state;
     uint8_t frame[FRAME_MAX];
     struct unit_frame read = {0};
     const size_t size = unit_frame_size(&example);
@@ -72,9 +70,8 @@ static void a_spoilt_committable_is_refused(void **state)
     assert_int_equal(read.rows, 0);
 }
 
-static void units_differ_by_their_nonce(void **state)
+UNIT_TEST(units_differ_by_their_nonce)
 {
-    (void)state;
     char one[UNIT_NAME_SIZE];
     char other[UNIT_NAME_SIZE];
     unit_frame_name(5, one);
@@ -110,9 +107,8 @@ static void release(const struct allocator *allocator, struct list *entries)
     }
 }
 
-static void a_buffer_is_read_as_it_was_written(void **state)
+UNIT_TEST(a_buffer_is_read_as_it_was_written)
 {
-    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     uint8_t frame[FRAME_MAX];
     struct list written;
@@ -136,9 +132,8 @@ static void a_buffer_is_read_as_it_was_written(void **state)
 
 /* Goal: no other bytes pass for a buffer, and nothing leaks. Method: cut it everywhere, flip every
  * bit, count one entry too many. */
-static void a_spoilt_buffer_is_refused(void **state)
+UNIT_TEST(a_spoilt_buffer_is_refused)
 {
-    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     uint8_t frame[FRAME_MAX];
     struct list entries;
@@ -173,18 +168,9 @@ static void a_spoilt_buffer_is_refused(void **state)
                      ERR_VERSION);
 }
 
-static void an_id_is_where_the_record_stands(void **state)
+UNIT_TEST(an_id_is_where_the_record_stands)
 {
-    (void)state;
     uint8_t id[BUFFERED_ID_SIZE];
     const uint8_t expected[] = {0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 1, 3};
     assert_bytes_equal(buffered_id(2, 259, id), ((struct bytes){expected, sizeof(expected)}));
 }
-
-TEST_MAIN(frames,
-          TEST(a_committable_is_read_as_it_was_written),
-          TEST(a_spoilt_committable_is_refused),
-          TEST(units_differ_by_their_nonce),
-          TEST(a_buffer_is_read_as_it_was_written),
-          TEST(a_spoilt_buffer_is_refused),
-          TEST(an_id_is_where_the_record_stands))

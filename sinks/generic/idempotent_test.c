@@ -100,9 +100,8 @@ static void refuse(struct host *host, uint32_t send, enum port_code code)
     host_step(host, &event);
 }
 
-static void a_full_batch_leaves_at_once_and_one_at_a_time(void **state)
+UNIT_TEST(a_full_batch_leaves_at_once_and_one_at_a_time)
 {
-    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 3);
@@ -119,9 +118,8 @@ static void a_full_batch_leaves_at_once_and_one_at_a_time(void **state)
     host_fini(&host);
 }
 
-static void an_entry_lingers_for_its_time_only(void **state)
+UNIT_TEST(an_entry_lingers_for_its_time_only)
 {
-    (void)state;
     struct host host;
     begin(&host);
     const nanos began = host.now.monotonic;
@@ -141,9 +139,8 @@ static void an_entry_lingers_for_its_time_only(void **state)
 }
 
 /* Goal: an entry is decided by its own verdict; what has none goes back to where it stood. */
-static void entries_without_a_verdict_go_first_again(void **state)
+UNIT_TEST(entries_without_a_verdict_go_first_again)
 {
-    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 6);
@@ -159,9 +156,8 @@ static void entries_without_a_verdict_go_first_again(void **state)
     host_fini(&host);
 }
 
-static void a_response_may_reject_more_entries_than_a_step_has_effects(void **state)
+UNIT_TEST(a_response_may_reject_more_entries_than_a_step_has_effects)
 {
-    (void)state;
     struct host host;
     char codes[VERDICTS_MAX + 1] = {0};
     memset(codes, 'i', VERDICTS_MAX);
@@ -175,9 +171,8 @@ static void a_response_may_reject_more_entries_than_a_step_has_effects(void **st
     host_fini(&host);
 }
 
-static void a_failure_that_passes_pauses_all_sending(void **state)
+UNIT_TEST(a_failure_that_passes_pauses_all_sending)
 {
-    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 4);
@@ -192,9 +187,8 @@ static void a_failure_that_passes_pauses_all_sending(void **state)
     host_fini(&host);
 }
 
-static void a_request_of_unknown_outcome_is_sent_again(void **state)
+UNIT_TEST(a_request_of_unknown_outcome_is_sent_again)
 {
-    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 4);
@@ -204,9 +198,8 @@ static void a_request_of_unknown_outcome_is_sent_again(void **state)
     host_fini(&host);
 }
 
-static void attempts_that_decide_nothing_are_used_up(void **state)
+UNIT_TEST(attempts_that_decide_nothing_are_used_up)
 {
-    (void)state;
     struct host host;
     begin(&host);
     user.options[IDEMPOTENT_OPTION_RETRY_MAX_ATTEMPTS].number = 3;
@@ -225,9 +218,8 @@ static void attempts_that_decide_nothing_are_used_up(void **state)
     host_fini(&host);
 }
 
-static void a_definite_error_fails_the_job(void **state)
+UNIT_TEST(a_definite_error_fails_the_job)
 {
-    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 4);
@@ -241,9 +233,8 @@ static void a_definite_error_fails_the_job(void **state)
     host_fini(&host);
 }
 
-static void verdicts_of_no_entry_are_ignored(void **state)
+UNIT_TEST(verdicts_of_no_entry_are_ignored)
 {
-    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 4);
@@ -258,9 +249,8 @@ static void verdicts_of_no_entry_are_ignored(void **state)
     host_fini(&host);
 }
 
-static void a_refused_entry_goes_to_the_policy_alone(void **state)
+UNIT_TEST(a_refused_entry_goes_to_the_policy_alone)
 {
-    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 4);
@@ -278,9 +268,8 @@ static void a_refused_entry_goes_to_the_policy_alone(void **state)
 
 /* Goal: a verdict on a batch is none on its entries. Method: refuse three as a whole; they go alone, and
  * what comes later goes together again. */
-static void a_batch_that_is_refused_whole_goes_one_by_one(void **state)
+UNIT_TEST(a_batch_that_is_refused_whole_goes_one_by_one)
 {
-    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 6);
@@ -300,9 +289,8 @@ static void a_batch_that_is_refused_whole_goes_one_by_one(void **state)
     host_fini(&host);
 }
 
-static void a_batch_holds_each_key_once_when_asked(void **state)
+UNIT_TEST(a_batch_holds_each_key_once_when_asked)
 {
-    (void)state;
     struct host host;
     begin(&host);
     user.options[IDEMPOTENT_OPTION_DISTINCT_KEYS].number = 1;
@@ -319,9 +307,8 @@ static void a_batch_holds_each_key_once_when_asked(void **state)
     host_fini(&host);
 }
 
-static void a_barrier_drains_and_then_flushes_the_policy(void **state)
+UNIT_TEST(a_barrier_drains_and_then_flushes_the_policy)
 {
-    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 2);
@@ -359,9 +346,8 @@ static void buffer_in_state(struct host *host)
 
 /* Goal: what was sent is settled before the snapshot, what was not is in it, and goes on from there
  * without anything new to wake it. */
-static void a_buffer_is_kept_restored_and_sent(void **state)
+UNIT_TEST(a_buffer_is_kept_restored_and_sent)
 {
-    (void)state;
     struct host host;
     uint8_t memory[1024];
     buffer_in_state(&host);
@@ -385,9 +371,8 @@ static void a_buffer_is_kept_restored_and_sent(void **state)
     host_fini(&host);
 }
 
-static void a_restored_buffer_has_a_timer(void **state)
+UNIT_TEST(a_restored_buffer_has_a_timer)
 {
-    (void)state;
     struct host host;
     uint8_t memory[1024];
     buffer_in_state(&host);
@@ -409,9 +394,8 @@ static void a_restored_buffer_has_a_timer(void **state)
     host_fini(&host);
 }
 
-static void the_end_of_input_leaves_nothing_in_state(void **state)
+UNIT_TEST(the_end_of_input_leaves_nothing_in_state)
 {
-    (void)state;
     struct host host;
     buffer_in_state(&host);
     put_many(&host, 0, 2);
@@ -424,9 +408,8 @@ static void the_end_of_input_leaves_nothing_in_state(void **state)
     host_fini(&host);
 }
 
-static void spoilt_state_fails_the_job(void **state)
+UNIT_TEST(spoilt_state_fails_the_job)
 {
-    (void)state;
     struct host host;
     memset(&host, 0, sizeof(host));
     generic_user_init(&user, &generic_idempotent);
@@ -440,9 +423,8 @@ static void spoilt_state_fails_the_job(void **state)
 
 /* Goal: a writer that finds no memory for itself leaves none behind. Method: each of its allocations
  * fails; nothing else may be called then. */
-static void a_writer_that_cannot_begin_keeps_no_memory(void **state)
+UNIT_TEST(a_writer_that_cannot_begin_keeps_no_memory)
 {
-    (void)state;
     generic_user_init(&user, &generic_idempotent);
     for (uint64_t nth = 1; nth <= 2; nth++) {
         struct host host = {.memory = {.fail_at = nth}};
@@ -454,9 +436,8 @@ static void a_writer_that_cannot_begin_keeps_no_memory(void **state)
     }
 }
 
-static void what_the_user_fails_on_goes_to_the_policy(void **state)
+UNIT_TEST(what_the_user_fails_on_goes_to_the_policy)
 {
-    (void)state;
     struct host host;
     begin(&host);
     put(&host, 1, "k", VALUE_FAILS);
@@ -477,9 +458,8 @@ static void what_the_user_fails_on_goes_to_the_policy(void **state)
 }
 
 /* Goal: the buffer's cap counts what is sent and what the policy has, and both make room again. */
-static void a_full_buffer_holds_records_back(void **state)
+UNIT_TEST(a_full_buffer_holds_records_back)
 {
-    (void)state;
     struct host host;
     begin(&host);
     user.options[IDEMPOTENT_OPTION_MAX_BUFFERED_ENTRIES].number = 4;
@@ -498,9 +478,8 @@ static void a_full_buffer_holds_records_back(void **state)
     host_fini(&host);
 }
 
-static void without_room_a_batch_waits_for_more(void **state)
+UNIT_TEST(without_room_a_batch_waits_for_more)
 {
-    (void)state;
     struct host host;
     begin(&host);
     host.send_room = 0;
@@ -512,9 +491,8 @@ static void without_room_a_batch_waits_for_more(void **state)
     host_fini(&host);
 }
 
-static void closing_cancels_and_gives_back(void **state)
+UNIT_TEST(closing_cancels_and_gives_back)
 {
-    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 6);
@@ -525,9 +503,8 @@ static void closing_cancels_and_gives_back(void **state)
     host_fini(&host);
 }
 
-static void a_record_while_a_barrier_drains_is_a_broken_contract(void **state)
+UNIT_TEST(a_record_while_a_barrier_drains_is_a_broken_contract)
 {
-    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 1);
@@ -538,28 +515,3 @@ static void a_record_while_a_barrier_drains_is_a_broken_contract(void **state)
     expect_check_failure(put_many(&host, 1, 1));
     host_fini(&host);
 }
-
-TEST_MAIN(idempotent,
-          TEST(a_full_batch_leaves_at_once_and_one_at_a_time),
-          TEST(an_entry_lingers_for_its_time_only),
-          TEST(entries_without_a_verdict_go_first_again),
-          TEST(a_response_may_reject_more_entries_than_a_step_has_effects),
-          TEST(a_failure_that_passes_pauses_all_sending),
-          TEST(a_request_of_unknown_outcome_is_sent_again),
-          TEST(attempts_that_decide_nothing_are_used_up),
-          TEST(a_definite_error_fails_the_job),
-          TEST(verdicts_of_no_entry_are_ignored),
-          TEST(a_refused_entry_goes_to_the_policy_alone),
-          TEST(a_batch_that_is_refused_whole_goes_one_by_one),
-          TEST(a_batch_holds_each_key_once_when_asked),
-          TEST(a_barrier_drains_and_then_flushes_the_policy),
-          TEST(a_buffer_is_kept_restored_and_sent),
-          TEST(a_restored_buffer_has_a_timer),
-          TEST(the_end_of_input_leaves_nothing_in_state),
-          TEST(spoilt_state_fails_the_job),
-          TEST(a_writer_that_cannot_begin_keeps_no_memory),
-          TEST(what_the_user_fails_on_goes_to_the_policy),
-          TEST(a_full_buffer_holds_records_back),
-          TEST(without_room_a_batch_waits_for_more),
-          TEST(closing_cancels_and_gives_back),
-          TEST(a_record_while_a_barrier_drains_is_a_broken_contract))

@@ -96,9 +96,8 @@ static void forget(struct sink_commit_request *requests, uint32_t count)
     }
 }
 
-static void writer_sends_nothing_and_hands_over_at_the_barrier(void **state)
+UNIT_TEST(writer_sends_nothing_and_hands_over_at_the_barrier)
 {
-    (void)state;
     struct sink_commit_request requests[2];
     reset_options();
     stage(requests, 2);
@@ -119,9 +118,8 @@ static void writer_sends_nothing_and_hands_over_at_the_barrier(void **state)
     forget(requests, 2);
 }
 
-static void writer_fails_on_what_the_serializer_gives(void **state)
+UNIT_TEST(writer_fails_on_what_the_serializer_gives)
 {
-    (void)state;
     static const struct {
         const char *value;
         const char *part;
@@ -137,9 +135,8 @@ static void writer_fails_on_what_the_serializer_gives(void **state)
 }
 
 /* Goal: a commit returns when all is stored, in a window, and not before. */
-static void commit_returns_when_all_are_stored(void **state)
+UNIT_TEST(commit_returns_when_all_are_stored)
 {
-    (void)state;
     struct sink_commit_request requests[7];
     reset_options();
     set_option(GENERIC_OPTION_MAX_IN_FLIGHT, 3);
@@ -161,9 +158,8 @@ static void commit_returns_when_all_are_stored(void **state)
 }
 
 /* Goal: what may or may not be stored is put again, and an answer of the attempt before is nothing. */
-static void an_unknown_outcome_is_put_again(void **state)
+UNIT_TEST(an_unknown_outcome_is_put_again)
 {
-    (void)state;
     struct sink_commit_request requests[1];
     reset_options();
     stage(requests, 1);
@@ -198,9 +194,8 @@ static void refuse(struct host *host, uint32_t send, enum port_code code)
     host_step(host, &event);
 }
 
-static void a_put_that_cannot_be_stored_fails_the_commit(void **state)
+UNIT_TEST(a_put_that_cannot_be_stored_fails_the_commit)
 {
-    (void)state;
     struct sink_commit_request requests[2];
     reset_options();
     set_option(GENERIC_OPTION_RETRY_MAX_ATTEMPTS, 2);
@@ -224,9 +219,8 @@ static void a_put_that_cannot_be_stored_fails_the_commit(void **state)
 
 /* Goal: nothing is sent of a list with an envelope that no writer made. Method: every cut and every
  * changed byte of the second one, but for its identity, which is any. */
-static void damaged_envelopes_are_refused(void **state)
+UNIT_TEST(damaged_envelopes_are_refused)
 {
-    (void)state;
     struct sink_commit_request requests[2];
     reset_options();
     stage(requests, 2);
@@ -255,9 +249,8 @@ static void damaged_envelopes_are_refused(void **state)
 }
 
 /* Goal: a close at any moment is answered at once, and nothing leaks. */
-static void a_close_is_answered_at_any_moment(void **state)
+UNIT_TEST(a_close_is_answered_at_any_moment)
 {
-    (void)state;
     struct sink_commit_request requests[3];
     reset_options();
     stage(requests, 3);
@@ -282,9 +275,8 @@ static void a_close_is_answered_at_any_moment(void **state)
 }
 
 /* Goal: without checkpoints nothing would ever be put. */
-static void a_job_without_checkpoints_is_refused(void **state)
+UNIT_TEST(a_job_without_checkpoints_is_refused)
 {
-    (void)state;
     uint8_t text[128];
     struct byte_writer message;
     byte_writer_init(&message, text, sizeof(text));
@@ -293,13 +285,3 @@ static void a_job_without_checkpoints_is_refused(void **state)
     assert_int_equal(generic_staged.validate(options, &off, &message), ERR_INVALID);
     assert_true(message.size > 0);
 }
-
-TEST_MAIN(staged,
-          TEST(writer_sends_nothing_and_hands_over_at_the_barrier),
-          TEST(writer_fails_on_what_the_serializer_gives),
-          TEST(commit_returns_when_all_are_stored),
-          TEST(an_unknown_outcome_is_put_again),
-          TEST(a_put_that_cannot_be_stored_fails_the_commit),
-          TEST(damaged_envelopes_are_refused),
-          TEST(a_close_is_answered_at_any_moment),
-          TEST(a_job_without_checkpoints_is_refused))

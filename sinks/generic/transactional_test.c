@@ -74,9 +74,8 @@ static struct unit_frame handed_over(const struct host *host)
     return staged;
 }
 
-static void a_row_is_staged_at_once_and_others_wait_for_its_answer(void **state)
+UNIT_TEST(a_row_is_staged_at_once_and_others_wait_for_its_answer)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -93,9 +92,8 @@ static void a_row_is_staged_at_once_and_others_wait_for_its_answer(void **state)
     host_fini(&host);
 }
 
-static void a_barrier_waits_for_all_rows_and_hands_the_unit_over(void **state)
+UNIT_TEST(a_barrier_waits_for_all_rows_and_hands_the_unit_over)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -114,9 +112,8 @@ static void a_barrier_waits_for_all_rows_and_hands_the_unit_over(void **state)
 }
 
 /* Goal: no committable without rows: there is nothing that it could name. */
-static void an_empty_interval_hands_nothing_over(void **state)
+UNIT_TEST(an_empty_interval_hands_nothing_over)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", VALUE_SKIPPED);
@@ -128,9 +125,8 @@ static void an_empty_interval_hands_nothing_over(void **state)
     host_fini(&host);
 }
 
-static void each_interval_has_a_unit_of_its_own(void **state)
+UNIT_TEST(each_interval_has_a_unit_of_its_own)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     char first[UNIT_NAME_SIZE];
@@ -148,9 +144,8 @@ static void each_interval_has_a_unit_of_its_own(void **state)
 }
 
 /* Goal: what ends the input carries the number of a checkpoint that may come, not the largest one. */
-static void the_end_of_input_has_a_real_sequence(void **state)
+UNIT_TEST(the_end_of_input_has_a_real_sequence)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     host_barrier(&host, 7);
@@ -167,9 +162,8 @@ static void the_end_of_input_has_a_real_sequence(void **state)
 
 /* Goal: an unknown outcome is asked for again with the same rows at the same offset. Method: a timeout
  * with rows that came since; the table has had it. */
-static void a_batch_of_unknown_outcome_is_sent_again_as_it_was(void **state)
+UNIT_TEST(a_batch_of_unknown_outcome_is_sent_again_as_it_was)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -188,9 +182,8 @@ static void a_batch_of_unknown_outcome_is_sent_again_as_it_was(void **state)
     host_fini(&host);
 }
 
-static void attempts_are_used_up(void **state)
+UNIT_TEST(attempts_are_used_up)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -205,9 +198,8 @@ static void attempts_are_used_up(void **state)
 }
 
 /* Goal: a success gives the next batch its whole budget. */
-static void a_success_forgets_failures(void **state)
+UNIT_TEST(a_success_forgets_failures)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     user.options[TRANSACTIONAL_OPTION_RETRY_MAX_ATTEMPTS].number = 2;
@@ -223,9 +215,8 @@ static void a_success_forgets_failures(void **state)
     host_fini(&host);
 }
 
-static void a_unit_that_is_gone_fails_the_job(void **state)
+UNIT_TEST(a_unit_that_is_gone_fails_the_job)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -236,9 +227,8 @@ static void a_unit_that_is_gone_fails_the_job(void **state)
     host_fini(&host);
 }
 
-static void foreign_rows_in_the_unit_fail_the_job(void **state)
+UNIT_TEST(foreign_rows_in_the_unit_fail_the_job)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -247,9 +237,8 @@ static void foreign_rows_in_the_unit_fail_the_job(void **state)
     host_fini(&host);
 }
 
-static void a_full_buffer_holds_records_back(void **state)
+UNIT_TEST(a_full_buffer_holds_records_back)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     user.options[TRANSACTIONAL_OPTION_MAX_BUFFERED_ROWS].number = 2;
@@ -264,9 +253,8 @@ static void a_full_buffer_holds_records_back(void **state)
     host_fini(&host);
 }
 
-static void a_batch_has_its_limit(void **state)
+UNIT_TEST(a_batch_has_its_limit)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     user.options[TRANSACTIONAL_OPTION_MAX_BATCH_ROWS].number = 2;
@@ -282,9 +270,8 @@ static void a_batch_has_its_limit(void **state)
     host_fini(&host);
 }
 
-static void without_room_rows_wait_for_more(void **state)
+UNIT_TEST(without_room_rows_wait_for_more)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     host.send_room = 0;
@@ -297,9 +284,8 @@ static void without_room_rows_wait_for_more(void **state)
     host_fini(&host);
 }
 
-static void the_users_failure_and_restored_state_fail_the_job(void **state)
+UNIT_TEST(the_users_failure_and_restored_state_fail_the_job)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", VALUE_FAILS);
@@ -314,9 +300,8 @@ static void the_users_failure_and_restored_state_fail_the_job(void **state)
     host_fini(&host);
 }
 
-static void closing_a_writer_cancels_and_gives_back(void **state)
+UNIT_TEST(closing_a_writer_cancels_and_gives_back)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -329,9 +314,8 @@ static void closing_a_writer_cancels_and_gives_back(void **state)
     host_fini(&host);
 }
 
-static void notices_change_nothing_and_a_record_while_held_is_a_broken_contract(void **state)
+UNIT_TEST(notices_change_nothing_and_a_record_while_held_is_a_broken_contract)
 {
-    (void)state;
     struct host host;
     begin_writer(&host);
     const uint64_t before = host.half->digest(host.state);
@@ -409,9 +393,8 @@ static void read_ok(struct host *host, uint32_t send, uint32_t first, uint32_t c
     host_answer_ok(host, send, &result);
 }
 
-static void a_commit_is_one_conditional_request_of_all_units(void **state)
+UNIT_TEST(a_commit_is_one_conditional_request_of_all_units)
 {
-    (void)state;
     struct host host;
     begin_commit(&host, 3);
     struct generic_request request = generic_request_of(&host, 0);
@@ -431,9 +414,8 @@ static void a_commit_is_one_conditional_request_of_all_units(void **state)
     host_fini(&host);
 }
 
-static void units_are_discarded_behind_the_commit_and_nobody_waits(void **state)
+UNIT_TEST(units_are_discarded_behind_the_commit_and_nobody_waits)
 {
-    (void)state;
     struct host host;
     begin_commit(&host, 2);
     committed_ok(&host, 0);
@@ -451,9 +433,8 @@ static void units_are_discarded_behind_the_commit_and_nobody_waits(void **state)
 
 /* Goal: clean-up never piles up, and never holds a commit. Method: commits whose discards stay open, and
  * one without room. */
-static void one_discard_is_open_at_a_time(void **state)
+UNIT_TEST(one_discard_is_open_at_a_time)
 {
-    (void)state;
     struct host host;
     begin_commit(&host, 1);
     committed_ok(&host, 0);
@@ -469,9 +450,8 @@ static void one_discard_is_open_at_a_time(void **state)
     host_fini(&host);
 }
 
-static void an_unknown_outcome_is_asked_for_again(void **state)
+UNIT_TEST(an_unknown_outcome_is_asked_for_again)
 {
-    (void)state;
     struct host host;
     begin_commit(&host, 2);
     host_answer_code(&host, 0, PORT_DEADLINE_EXCEEDED);
@@ -488,9 +468,8 @@ static void an_unknown_outcome_is_asked_for_again(void **state)
 }
 
 /* Goal: what is committed is signalled, what is not is committed. Method: two of three are known. */
-static void only_what_is_known_is_signalled(void **state)
+UNIT_TEST(only_what_is_known_is_signalled)
 {
-    (void)state;
     struct host host;
     begin_commit(&host, 3);
     refuse(&host, 0, PORT_ALREADY_EXISTS);
@@ -515,9 +494,8 @@ static void only_what_is_known_is_signalled(void **state)
 }
 
 /* Goal: each committable has a signal of its own, whatever its unit. Method: two name the same one. */
-static void a_unit_that_is_named_twice_is_signalled_for_both(void **state)
+UNIT_TEST(a_unit_that_is_named_twice_is_signalled_for_both)
 {
-    (void)state;
     struct host host;
     make_requests(2);
     generic_user_init(&user, &generic_transactional);
@@ -534,9 +512,8 @@ static void a_unit_that_is_named_twice_is_signalled_for_both(void **state)
 }
 
 /* Goal: more units than one step has space to signal are signalled all the same, each once. */
-static void many_units_are_signalled_in_turns(void **state)
+UNIT_TEST(many_units_are_signalled_in_turns)
 {
-    (void)state;
     struct host host;
     begin_commit(&host, REQUESTS_MAX);
     uint32_t next = 0;
@@ -553,9 +530,8 @@ static void many_units_are_signalled_in_turns(void **state)
     host_fini(&host);
 }
 
-static void a_table_that_contradicts_itself_fails_the_job(void **state)
+UNIT_TEST(a_table_that_contradicts_itself_fails_the_job)
 {
-    (void)state;
     struct host host;
     begin_commit(&host, 1);
     refuse(&host, 0, PORT_ALREADY_EXISTS);
@@ -565,9 +541,8 @@ static void a_table_that_contradicts_itself_fails_the_job(void **state)
     host_fini(&host);
 }
 
-static void a_read_is_tried_again(void **state)
+UNIT_TEST(a_read_is_tried_again)
 {
-    (void)state;
     struct host host;
     begin_commit(&host, 1);
     refuse(&host, 0, PORT_ALREADY_EXISTS);
@@ -584,9 +559,8 @@ static void a_read_is_tried_again(void **state)
 }
 
 /* Goal: a unit that expired is a loss that is said, once: neither success nor a reason to try again. */
-static void a_unit_that_is_gone_is_a_loss(void **state)
+UNIT_TEST(a_unit_that_is_gone_is_a_loss)
 {
-    (void)state;
     struct host host;
     begin_commit(&host, 2);
     refuse(&host, 0, PORT_NOT_FOUND);
@@ -597,9 +571,8 @@ static void a_unit_that_is_gone_is_a_loss(void **state)
     host_fini(&host);
 }
 
-static void a_definite_error_fails_and_attempts_are_counted(void **state)
+UNIT_TEST(a_definite_error_fails_and_attempts_are_counted)
 {
-    (void)state;
     struct host host;
     begin_commit(&host, 1);
     refuse(&host, 0, PORT_PERMISSION_DENIED);
@@ -615,9 +588,8 @@ static void a_definite_error_fails_and_attempts_are_counted(void **state)
     host_fini(&host);
 }
 
-static void spoilt_committables_fail_before_anything_is_sent(void **state)
+UNIT_TEST(spoilt_committables_fail_before_anything_is_sent)
 {
-    (void)state;
     struct host host;
     generic_user_init(&user, &generic_transactional);
     generic_open(&host, &user, &transactional_committer_half);
@@ -629,9 +601,8 @@ static void spoilt_committables_fail_before_anything_is_sent(void **state)
     host_fini(&host);
 }
 
-static void closing_a_committer_cancels_what_is_open(void **state)
+UNIT_TEST(closing_a_committer_cancels_what_is_open)
 {
-    (void)state;
     struct host host;
     begin_commit(&host, 1);
     committed_ok(&host, 0);
@@ -642,18 +613,16 @@ static void closing_a_committer_cancels_what_is_open(void **state)
     host_fini(&host);
 }
 
-static void a_second_commit_at_once_is_a_broken_contract(void **state)
+UNIT_TEST(a_second_commit_at_once_is_a_broken_contract)
 {
-    (void)state;
     struct host host;
     begin_commit(&host, 1);
     expect_check_failure(host_commit(&host, requests, 1));
     host_fini(&host);
 }
 
-static void the_digest_tells_states_apart(void **state)
+UNIT_TEST(the_digest_tells_states_apart)
 {
-    (void)state;
     struct host one;
     struct host other;
     begin_commit(&one, 1);
@@ -666,36 +635,3 @@ static void the_digest_tells_states_apart(void **state)
     host_fini(&one);
     host_fini(&other);
 }
-
-TEST_MAIN(transactional,
-          TEST(a_row_is_staged_at_once_and_others_wait_for_its_answer),
-          TEST(a_barrier_waits_for_all_rows_and_hands_the_unit_over),
-          TEST(an_empty_interval_hands_nothing_over),
-          TEST(each_interval_has_a_unit_of_its_own),
-          TEST(the_end_of_input_has_a_real_sequence),
-          TEST(a_batch_of_unknown_outcome_is_sent_again_as_it_was),
-          TEST(attempts_are_used_up),
-          TEST(a_success_forgets_failures),
-          TEST(a_unit_that_is_gone_fails_the_job),
-          TEST(foreign_rows_in_the_unit_fail_the_job),
-          TEST(a_full_buffer_holds_records_back),
-          TEST(a_batch_has_its_limit),
-          TEST(without_room_rows_wait_for_more),
-          TEST(the_users_failure_and_restored_state_fail_the_job),
-          TEST(closing_a_writer_cancels_and_gives_back),
-          TEST(notices_change_nothing_and_a_record_while_held_is_a_broken_contract),
-          TEST(a_commit_is_one_conditional_request_of_all_units),
-          TEST(units_are_discarded_behind_the_commit_and_nobody_waits),
-          TEST(one_discard_is_open_at_a_time),
-          TEST(an_unknown_outcome_is_asked_for_again),
-          TEST(only_what_is_known_is_signalled),
-          TEST(a_unit_that_is_named_twice_is_signalled_for_both),
-          TEST(many_units_are_signalled_in_turns),
-          TEST(a_table_that_contradicts_itself_fails_the_job),
-          TEST(a_read_is_tried_again),
-          TEST(a_unit_that_is_gone_is_a_loss),
-          TEST(a_definite_error_fails_and_attempts_are_counted),
-          TEST(spoilt_committables_fail_before_anything_is_sent),
-          TEST(closing_a_committer_cancels_what_is_open),
-          TEST(a_second_commit_at_once_is_a_broken_contract),
-          TEST(the_digest_tells_states_apart))

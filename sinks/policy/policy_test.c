@@ -29,9 +29,8 @@ static void hand(struct host *host, uint64_t token, const char *payload)
     host_step(host, &event);
 }
 
-static void fail_fails_with_the_records_reason(void **state)
+UNIT_TEST(fail_fails_with_the_records_reason)
 {
-    (void)state;
     struct host host;
     begin(&host, &policy_fail_half);
     host_simple(&host, SINK_EVENT_FLUSH);
@@ -46,9 +45,8 @@ static void fail_fails_with_the_records_reason(void **state)
     host_fini(&host);
 }
 
-static void drop_drops(void **state)
+UNIT_TEST(drop_drops)
 {
-    (void)state;
     struct host host;
     begin(&host, &policy_drop_half);
     hand(&host, 7, "p");
@@ -79,9 +77,8 @@ static void assert_letter(struct host *host, uint32_t send, struct bytes value)
     allocator_give(&host->allocator, found, size);
 }
 
-static void a_dead_letter_says_what_the_record_was(void **state)
+UNIT_TEST(a_dead_letter_says_what_the_record_was)
 {
-    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     hand(&host, 7, "payload");
@@ -92,9 +89,8 @@ static void a_dead_letter_says_what_the_record_was(void **state)
     host_fini(&host);
 }
 
-static void flushed_comes_only_when_every_letter_is_stored(void **state)
+UNIT_TEST(flushed_comes_only_when_every_letter_is_stored)
 {
-    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     const struct generic_put_result stored = {.sequence = 1};
@@ -117,9 +113,8 @@ static void flushed_comes_only_when_every_letter_is_stored(void **state)
     host_fini(&host);
 }
 
-static void a_letter_that_cannot_be_stored_fails_the_job(void **state)
+UNIT_TEST(a_letter_that_cannot_be_stored_fails_the_job)
 {
-    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     hand(&host, 1, "a");
@@ -145,9 +140,8 @@ static void a_letter_that_cannot_be_stored_fails_the_job(void **state)
 }
 
 /* Goal: who has failed cancels what is open when it closes, and nothing else. */
-static void an_answer_after_a_failure_is_not_cancelled(void **state)
+UNIT_TEST(an_answer_after_a_failure_is_not_cancelled)
 {
-    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     hand(&host, 1, "a");
@@ -164,9 +158,8 @@ static void an_answer_after_a_failure_is_not_cancelled(void **state)
     host_fini(&host);
 }
 
-static void a_flush_has_a_bound(void **state)
+UNIT_TEST(a_flush_has_a_bound)
 {
-    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     hand(&host, 1, "a");
@@ -178,9 +171,8 @@ static void a_flush_has_a_bound(void **state)
     host_fini(&host);
 }
 
-static void a_full_window_holds_the_verdict_back(void **state)
+UNIT_TEST(a_full_window_holds_the_verdict_back)
 {
-    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     for (uint64_t i = 0; i < 1001; i++) {
@@ -200,9 +192,8 @@ static void a_full_window_holds_the_verdict_back(void **state)
     host_fini(&host);
 }
 
-static void a_letter_without_room_waits(void **state)
+UNIT_TEST(a_letter_without_room_waits)
 {
-    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     host.send_room = 0;
@@ -243,9 +234,8 @@ static bool story(struct host *host)
     return !host->failed;
 }
 
-static void an_allocator_at_its_limit_fails_the_policy_and_leaks_nothing(void **state)
+UNIT_TEST(an_allocator_at_its_limit_fails_the_policy_and_leaks_nothing)
 {
-    (void)state;
     bool done = false;
     for (uint64_t n = 1; !done; n++) {
         struct host host;
@@ -262,9 +252,8 @@ static void an_allocator_at_its_limit_fails_the_policy_and_leaks_nothing(void **
     }
 }
 
-static void close_drops_letters_that_wait_and_broken_contracts_are_checks(void **state)
+UNIT_TEST(close_drops_letters_that_wait_and_broken_contracts_are_checks)
 {
-    (void)state;
     static const struct sink_half *const halves[] = {
         &policy_fail_half, &policy_drop_half, &policy_dead_letter_half};
     for (size_t i = 0; i < ARRAY_COUNT(halves); i++) {
@@ -287,16 +276,3 @@ static void close_drops_letters_that_wait_and_broken_contracts_are_checks(void *
     assert_int_equal(host.effects.count, 0);
     host_fini(&host);
 }
-
-TEST_MAIN(policy,
-          TEST(fail_fails_with_the_records_reason),
-          TEST(drop_drops),
-          TEST(a_dead_letter_says_what_the_record_was),
-          TEST(flushed_comes_only_when_every_letter_is_stored),
-          TEST(a_letter_that_cannot_be_stored_fails_the_job),
-          TEST(an_answer_after_a_failure_is_not_cancelled),
-          TEST(a_flush_has_a_bound),
-          TEST(a_full_window_holds_the_verdict_back),
-          TEST(a_letter_without_room_waits),
-          TEST(an_allocator_at_its_limit_fails_the_policy_and_leaks_nothing),
-          TEST(close_drops_letters_that_wait_and_broken_contracts_are_checks))

@@ -120,9 +120,8 @@ recode(const struct port_message *message, struct bytes input, struct byte_write
         .data = (uint8_t[INPUT_MAX]){0}, .capacity = INPUT_MAX                                     \
     }
 
-static void parsing_follows_the_protobuf_rules(void **state)
+UNIT_TEST(parsing_follows_the_protobuf_rules)
 {
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct byte_writer input = WRITER();
         struct byte_writer output = WRITER();
@@ -138,9 +137,8 @@ static void parsing_follows_the_protobuf_rules(void **state)
 }
 
 /* Method: seeded concatenations of the cases, half of them with one byte changed. */
-static void the_canonical_form_is_a_fixed_point(void **state)
+UNIT_TEST(the_canonical_form_is_a_fixed_point)
 {
-    (void)state;
     uint32_t accepted = 0;
     for (uint64_t seed = 1; seed <= 10000; seed++) {
         struct byte_writer input = WRITER();
@@ -160,9 +158,8 @@ static void the_canonical_form_is_a_fixed_point(void **state)
     assert_in_range(accepted, 1000, 9000);
 }
 
-static void nesting_is_bounded(void **state)
+UNIT_TEST(nesting_is_bounded)
 {
-    (void)state;
     for (uint32_t depth = PORT_NESTING_MAX; depth <= PORT_NESTING_MAX + 1; depth++) {
         struct byte_writer input = WRITER();
         struct byte_writer output = WRITER();
@@ -174,8 +171,3 @@ static void nesting_is_bounded(void **state)
                          depth == PORT_NESTING_MAX);
     }
 }
-
-TEST_MAIN(decode,
-          TEST(parsing_follows_the_protobuf_rules),
-          TEST(the_canonical_form_is_a_fixed_point),
-          TEST(nesting_is_bounded))

@@ -73,9 +73,8 @@ static struct bytes encode(const struct every *value, uint8_t *data, size_t capa
     return byte_writer_view(&writer);
 }
 
-static void the_canonical_form_is_protobufs(void **state)
+UNIT_TEST(the_canonical_form_is_protobufs)
 {
-    (void)state;
     uint8_t data[256];
     static const uint8_t expected[] = {
         0x08, 0x01,                                                                   /* 1: true */
@@ -98,9 +97,8 @@ static void the_canonical_form_is_protobufs(void **state)
     assert_int_equal(encode(&empty, data, sizeof(data)).size, 0);
 }
 
-static void what_is_encoded_is_decoded(void **state)
+UNIT_TEST(what_is_encoded_is_decoded)
 {
-    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     uint8_t data[256];
@@ -122,9 +120,8 @@ static void what_is_encoded_is_decoded(void **state)
     assert_int_equal(memory.live, 0);
 }
 
-static void a_view_points_into_its_source(void **state)
+UNIT_TEST(a_view_points_into_its_source)
 {
-    (void)state;
     uint8_t data[256];
     uint64_t block[160];
     size_t size = 0;
@@ -147,9 +144,8 @@ static void a_view_points_into_its_source(void **state)
     assert_int_equal(port_view_size(&every_message, BYTES_LITERAL("\x07"), &size), ERR_INVALID);
 }
 
-static void a_clone_is_equal_and_independent_and_fits_exactly(void **state)
+UNIT_TEST(a_clone_is_equal_and_independent_and_fits_exactly)
 {
-    (void)state;
     uint64_t block[200];
     const size_t size = port_clone_size(&every_message, &full);
     assert_true(size <= sizeof(block));
@@ -165,9 +161,8 @@ static void a_clone_is_equal_and_independent_and_fits_exactly(void **state)
 }
 
 /* Goal: what was digested once is recognised by every later build. Method: a number that was kept. */
-static void the_digest_of_a_clone_is_that_of_its_clone_and_stays(void **state)
+UNIT_TEST(the_digest_of_a_clone_is_that_of_its_clone_and_stays)
 {
-    (void)state;
     uint64_t block[200];
     uint64_t other[200];
     uint64_t digest = 0;
@@ -215,9 +210,8 @@ static uint64_t digest_of_clone(const struct every *value)
     return digest;
 }
 
-static void every_difference_is_seen(void **state)
+UNIT_TEST(every_difference_is_seen)
 {
-    (void)state;
     static const struct bytes other_words[] = {
         {NULL, 0}, {(const uint8_t *)"a", 1}, {(const uint8_t *)"bc", 2}};
     struct every variants[16];
@@ -253,9 +247,8 @@ static enum err decode_only(struct bytes source)
     return err;
 }
 
-static void malformed_bytes_are_refused(void **state)
+UNIT_TEST(malformed_bytes_are_refused)
 {
-    (void)state;
     const struct {
         struct bytes source;
         enum err err;
@@ -292,9 +285,8 @@ static void malformed_bytes_are_refused(void **state)
     }
 }
 
-static void every_cut_and_every_flip_is_decoded_or_refused(void **state)
+UNIT_TEST(every_cut_and_every_flip_is_decoded_or_refused)
 {
-    (void)state;
     uint8_t data[256];
     const struct bytes bytes = encode(&full, data, sizeof(data));
     for (size_t cut = 0; cut < bytes.size; cut++) {
@@ -314,9 +306,8 @@ static void every_cut_and_every_flip_is_decoded_or_refused(void **state)
     }
 }
 
-static void the_allocators_limit_is_an_error(void **state)
+UNIT_TEST(the_allocators_limit_is_an_error)
 {
-    (void)state;
     struct test_memory memory = {.fail_at = 1};
     const struct allocator allocator = test_allocator(&memory);
     void *value = NULL;
@@ -326,9 +317,8 @@ static void the_allocators_limit_is_an_error(void **state)
         ERR_LIMIT);
 }
 
-static void services_number_their_methods_in_order(void **state)
+UNIT_TEST(services_number_their_methods_in_order)
 {
-    (void)state;
     const struct port_service *const services[] = {
         &cloudtasks_service, &generic_service, &table_service, &keyed_service};
     for (size_t i = 0; i < ARRAY_COUNT(services); i++) {
@@ -366,9 +356,8 @@ static uint32_t next_level(const struct port_message **level, uint32_t count)
 }
 
 /* Goal: the frames of a walk suffice. Method: level by level, the messages of a request are used up. */
-static void messages_nest_no_deeper_than_a_walk_goes(void **state)
+UNIT_TEST(messages_nest_no_deeper_than_a_walk_goes)
 {
-    (void)state;
     const struct port_service *const services[] = {
         &cloudtasks_service, &generic_service, &table_service, &keyed_service};
     for (size_t i = 0; i < ARRAY_COUNT(services); i++) {
@@ -384,9 +373,8 @@ static void messages_nest_no_deeper_than_a_walk_goes(void **state)
     }
 }
 
-static void codes_have_names_and_http_statuses_map(void **state)
+UNIT_TEST(codes_have_names_and_http_statuses_map)
 {
-    (void)state;
     assert_string_equal(port_code_name(PORT_UNAVAILABLE), "UNAVAILABLE");
     assert_string_equal(port_code_name(PORT_UNAUTHENTICATED), "UNAUTHENTICATED");
     assert_string_equal(port_code_name(PORT_CODE_COUNT), "?");
@@ -415,9 +403,8 @@ static void codes_have_names_and_http_statuses_map(void **state)
     }
 }
 
-static void a_chain_is_read_from_the_outside_in(void **state)
+UNIT_TEST(a_chain_is_read_from_the_outside_in)
 {
-    (void)state;
     struct port_status status = port_status_grpc(PORT_OK);
     assert_int_equal(status.count, 0);
     assert_int_equal(port_status_first(&status), PORT_CODE_NONE);
@@ -435,18 +422,3 @@ static void a_chain_is_read_from_the_outside_in(void **state)
     assert_int_equal(status.count, PORT_CHAIN_MAX);
     assert_false(port_status_any(&status, PORT_CODE_BIT(PORT_NOT_FOUND)));
 }
-
-TEST_MAIN(port,
-          TEST(the_canonical_form_is_protobufs),
-          TEST(what_is_encoded_is_decoded),
-          TEST(a_view_points_into_its_source),
-          TEST(a_clone_is_equal_and_independent_and_fits_exactly),
-          TEST(the_digest_of_a_clone_is_that_of_its_clone_and_stays),
-          TEST(every_difference_is_seen),
-          TEST(malformed_bytes_are_refused),
-          TEST(every_cut_and_every_flip_is_decoded_or_refused),
-          TEST(the_allocators_limit_is_an_error),
-          TEST(services_number_their_methods_in_order),
-          TEST(messages_nest_no_deeper_than_a_walk_goes),
-          TEST(codes_have_names_and_http_statuses_map),
-          TEST(a_chain_is_read_from_the_outside_in))

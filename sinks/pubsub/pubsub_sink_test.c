@@ -71,9 +71,8 @@ static nanos fail_in_outage(struct host *host)
     return host->now.monotonic - from;
 }
 
-static void a_wait_ends_after_progress_timeout_without_progress(void **state)
+UNIT_TEST(a_wait_ends_after_progress_timeout_without_progress)
 {
-    (void)state;
     struct fixture f = {0};
     struct host *host = start(&f, PUBSUB_OPTION_ORDERING, 1);
     host_record(host, 1, "t", KEYED);
@@ -89,9 +88,8 @@ static void a_wait_ends_after_progress_timeout_without_progress(void **state)
     host_fini(host);
 }
 
-static void only_consecutive_rejections_fail_the_job(void **state)
+UNIT_TEST(only_consecutive_rejections_fail_the_job)
 {
-    (void)state;
     struct fixture f = {0};
     struct host *host = start(&f, PUBSUB_OPTION_REJECTIONS, 2);
     for (uint64_t token = 1; token <= 4; token++) {
@@ -106,9 +104,8 @@ static void only_consecutive_rejections_fail_the_job(void **state)
     host_fini(host);
 }
 
-static void a_publisher_is_evicted_only_when_it_is_idle(void **state)
+UNIT_TEST(a_publisher_is_evicted_only_when_it_is_idle)
 {
-    (void)state;
     struct fixture f = {0};
     struct host *host = start(&f, PUBSUB_OPTION_PUBLISHERS, 1);
     host_record(host, 1, "a", PLAIN);
@@ -125,9 +122,8 @@ static void a_publisher_is_evicted_only_when_it_is_idle(void **state)
     host_fini(host);
 }
 
-static void a_topic_that_stays_missing_is_named(void **state)
+UNIT_TEST(a_topic_that_stays_missing_is_named)
 {
-    (void)state;
     struct fixture f = {0};
     struct host *host = start(&f, PUBSUB_OPTION_RECOVERY_ATTEMPTS, 1);
     host_record(host, 1, "orders", PLAIN);
@@ -139,9 +135,8 @@ static void a_topic_that_stays_missing_is_named(void **state)
     host_fini(host);
 }
 
-static void ordering_is_not_mixed_with_what_would_break_it(void **state)
+UNIT_TEST(ordering_is_not_mixed_with_what_would_break_it)
 {
-    (void)state;
     struct fixture f = {0};
     struct host *host = start(&f, PUBSUB_OPTION_RETRY_TOTAL, SECONDS(5));
     struct byte_writer message;
@@ -156,9 +151,8 @@ static void ordering_is_not_mixed_with_what_would_break_it(void **state)
     host_fini(host);
 }
 
-static void any_protobuf_encoding_is_taken_and_ids_are_counted(void **state)
+UNIT_TEST(any_protobuf_encoding_is_taken_and_ids_are_counted)
 {
-    (void)state;
     struct fixture f = {0};
     struct host *host = start(&f, PUBSUB_OPTION_EVENT_ID, PUBSUB_ID_NONE);
     host_record(host, 1, "t", "\n\5x");
@@ -171,9 +165,8 @@ static void any_protobuf_encoding_is_taken_and_ids_are_counted(void **state)
     host_fini(host);
 }
 
-static void a_dead_letter_is_valid_and_its_flush_is_bounded(void **state)
+UNIT_TEST(a_dead_letter_is_valid_and_its_flush_is_bounded)
 {
-    (void)state;
     const struct sink_option_value options[PUBSUB_DEAD_LETTER_OPTION_COUNT] = {
         [PUBSUB_DEAD_LETTER_TIMEOUT] = {.number = SECONDS(60)}};
     uint8_t euros[1500];
@@ -200,12 +193,3 @@ static void a_dead_letter_is_valid_and_its_flush_is_bounded(void **state)
     assert_int_equal(host.counts[SINK_EFFECT_POLICY_DROPPED], 0);
     host_fini(&host);
 }
-
-TEST_MAIN(pubsub_sink,
-          TEST(a_wait_ends_after_progress_timeout_without_progress),
-          TEST(only_consecutive_rejections_fail_the_job),
-          TEST(a_publisher_is_evicted_only_when_it_is_idle),
-          TEST(a_topic_that_stays_missing_is_named),
-          TEST(ordering_is_not_mixed_with_what_would_break_it),
-          TEST(any_protobuf_encoding_is_taken_and_ids_are_counted),
-          TEST(a_dead_letter_is_valid_and_its_flush_is_bounded))

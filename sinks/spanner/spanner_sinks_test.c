@@ -120,9 +120,8 @@ static void assert_request(struct fixture *f, const char *expected, uint32_t wri
     respond(f, NULL, PORT_OK);
 }
 
-static void one_row_is_recognised_in_any_spelling(void **state)
+UNIT_TEST(one_row_is_recognised_in_any_spelling)
 {
-    (void)state;
     struct fixture *f = start(&spanner_table_sink, SPANNER_OPTION_PER_KEY, 1);
     give(f, SINK_INSERT, "insert T a,b 7,1.0");
     give(f, SINK_DELETE, "insert t v,B,A x,1.00,007");
@@ -135,9 +134,8 @@ static void one_row_is_recognised_in_any_spelling(void **state)
     finish(f);
 }
 
-static void a_range_or_an_unknown_table_is_sent_alone(void **state)
+UNIT_TEST(a_range_or_an_unknown_table_is_sent_alone)
 {
-    (void)state;
     struct fixture *f = start(&spanner_batch_write_sink, SPANNER_OPTION_PER_KEY, 1);
     give(f, SINK_INSERT, "insert t a,b 1,1");
     give(f, SINK_INSERT, "delete t");
@@ -156,9 +154,8 @@ static void a_range_or_an_unknown_table_is_sent_alone(void **state)
     finish(f);
 }
 
-static void index_entries_count_and_only_undecided_groups_are_resent(void **state)
+UNIT_TEST(index_entries_count_and_only_undecided_groups_are_resent)
 {
-    (void)state;
     struct fixture *f = start(&spanner_batch_write_sink, SPANNER_OPTION_BATCH_CELLS, 9);
     give(f, SINK_INSERT, "insert t a,b,v 1,1,x");
     give(f, SINK_INSERT, "delete t 2,2");
@@ -168,9 +165,8 @@ static void index_entries_count_and_only_undecided_groups_are_resent(void **stat
     finish(f);
 }
 
-static void an_invalid_request_rejects_no_record(void **state)
+UNIT_TEST(an_invalid_request_rejects_no_record)
 {
-    (void)state;
     struct fixture *f = start(&spanner_batch_write_sink, SPANNER_OPTION_BATCH_MUTATIONS, 1);
     give(f, SINK_INSERT, "insert t a,b 1,1");
     respond(f, NULL, PORT_INVALID_ARGUMENT);
@@ -178,9 +174,3 @@ static void an_invalid_request_rejects_no_record(void **state)
     assert_int_equal(f->host.counts[SINK_EFFECT_RECORD_FAILED], 0);
     finish(f);
 }
-
-TEST_MAIN(spanner_sinks,
-          TEST(one_row_is_recognised_in_any_spelling),
-          TEST(a_range_or_an_unknown_table_is_sent_alone),
-          TEST(index_entries_count_and_only_undecided_groups_are_resent),
-          TEST(an_invalid_request_rejects_no_record))

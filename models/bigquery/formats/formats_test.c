@@ -38,9 +38,8 @@ static enum err read_parquet(struct model_scratch *scratch, struct bytes bytes, 
     return err;
 }
 
-static void damaged_parquet_is_read_or_refused_with_a_reason(void **state)
+UNIT_TEST(damaged_parquet_is_read_or_refused_with_a_reason)
 {
-    (void)state;
     struct testkit *kit = testkit_open(&bigquery_model, PROFILE_DOCUMENTED);
     struct model_scratch scratch = {.arena = kit->world->arena};
     uint8_t copy[sizeof(parquet_sample)];
@@ -77,9 +76,8 @@ static void write_field(uint64_t *seed, char field[FIELD_MAX], struct byte_write
     byte_writer_text(writer, quote);
 }
 
-static void written_csv_reads_back(void **state)
+UNIT_TEST(written_csv_reads_back)
 {
-    (void)state;
     struct testkit *kit = testkit_open(&bigquery_model, PROFILE_DOCUMENTED);
     struct model_scratch scratch = {.arena = kit->world->arena};
     for (uint64_t round = 0, seed = 0; round < 2000; round++) {
@@ -105,9 +103,8 @@ static void written_csv_reads_back(void **state)
     testkit_close(kit);
 }
 
-static void snappy_copies_overlap_and_stay_within_the_output(void **state)
+UNIT_TEST(snappy_copies_overlap_and_stay_within_the_output)
 {
-    (void)state;
     uint8_t room[16];
     struct byte_writer output;
     byte_writer_init(&output, room, sizeof(room));
@@ -121,8 +118,3 @@ static void snappy_copies_overlap_and_stay_within_the_output(void **state)
     assert_int_equal(codec_decompress(CODEC_SNAPPY, BYTES_LITERAL("\xff\xff\xff\x7f"), &output),
                      ERR_LIMIT);
 }
-
-TEST_MAIN(formats,
-          TEST(damaged_parquet_is_read_or_refused_with_a_reason),
-          TEST(written_csv_reads_back),
-          TEST(snappy_copies_overlap_and_stay_within_the_output))

@@ -52,9 +52,8 @@ static const struct {
     {"TRUNCATE TABLE a -- all of it", ""},
 };
 
-static void each_shape_changes_its_rows(void **state)
+TEST_CLAUSES("BQD-01 BQD-05", each_shape_changes_its_rows)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     for (size_t i = 0; i < ARRAY_COUNT(shapes); i++) {
@@ -65,9 +64,8 @@ static void each_shape_changes_its_rows(void **state)
     jobs_close(&jobs);
 }
 
-static void a_statement_that_fails_changes_nothing(void **state)
+TEST_CLAUSES("BQD-02 BQD-08", a_statement_that_fails_changes_nothing)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     static char large[(1 << 20) + 2];
@@ -95,9 +93,8 @@ static void a_statement_that_fails_changes_nothing(void **state)
     jobs_close(&jobs);
 }
 
-static void valid_statements_of_other_shapes_are_not_blamed_on_the_sink(void **state)
+UNIT_TEST(valid_statements_of_other_shapes_are_not_blamed_on_the_sink)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     static const char *const others[] = {"UPDATE a SET v = v + 1 WHERE TRUE",
@@ -126,9 +123,8 @@ static void valid_statements_of_other_shapes_are_not_blamed_on_the_sink(void **s
     jobs_close(&jobs);
 }
 
-static void values_keep_their_types(void **state)
+UNIT_TEST(values_keep_their_types)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit,
@@ -151,9 +147,8 @@ static void values_keep_their_types(void **state)
     jobs_close(&jobs);
 }
 
-static void parameters_may_be_arrays_of_records(void **state)
+UNIT_TEST(parameters_may_be_arrays_of_records)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit, TABLES);
@@ -177,9 +172,8 @@ static void parameters_may_be_arrays_of_records(void **state)
     jobs_close(&jobs);
 }
 
-static void rows_that_tie_come_in_any_order(void **state)
+TEST_CLAUSES("BQD-07", rows_that_tie_come_in_any_order)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     const char *first = "SELECT * FROM s QUALIFY ROW_NUMBER() OVER (PARTITION BY k) = 1";
@@ -190,9 +184,8 @@ static void rows_that_tie_come_in_any_order(void **state)
     jobs_close(&jobs);
 }
 
-static void spliced_statements_succeed_or_change_nothing(void **state)
+UNIT_TEST(spliced_statements_succeed_or_change_nothing)
 {
-    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     uint64_t random = 1;
@@ -219,12 +212,3 @@ static void spliced_statements_succeed_or_change_nothing(void **state)
     }
     jobs_close(&jobs);
 }
-
-TEST_MAIN(bigquery_statement,
-          TEST_CLAUSES("BQD-01 BQD-05", each_shape_changes_its_rows),
-          TEST_CLAUSES("BQD-02 BQD-08", a_statement_that_fails_changes_nothing),
-          TEST(valid_statements_of_other_shapes_are_not_blamed_on_the_sink),
-          TEST(values_keep_their_types),
-          TEST(parameters_may_be_arrays_of_records),
-          TEST_CLAUSES("BQD-07", rows_that_tie_come_in_any_order),
-          TEST(spliced_statements_succeed_or_change_nothing))

@@ -6,9 +6,8 @@
 
 #include "sinks/base/test.h"
 
-static void only_a_name_that_another_cluster_has_is_changed(void **state)
+UNIT_TEST(only_a_name_that_another_cluster_has_is_changed)
 {
-    (void)state;
     struct text_pool pool = {0};
     struct kafka_clusters clusters = {0};
     const struct kafka_listener east = {9092, &clusters, false};
@@ -29,5 +28,3 @@ static void only_a_name_that_another_cluster_has_is_changed(void **state)
     kafka_clusters_fini(&clusters);
     text_pool_fini(&pool);
 }
-
-TEST_MAIN(clusters, TEST(only_a_name_that_another_cluster_has_is_changed))

@@ -70,9 +70,8 @@ static void count_records(struct text_pool *scratch, struct bytes request, void 
     }
 }
 
-static void what_real_clients_send_is_read(void **state)
+UNIT_TEST(what_real_clients_send_is_read)
 {
-    (void)state;
     uint32_t count = 0;
     for_each_request(count_records, &count);
     assert_int_equal(count, 2 * 10);
@@ -102,9 +101,8 @@ static void cut_and_damage(struct text_pool *scratch, struct bytes request, void
     }
 }
 
-static void a_cut_request_is_refused_and_a_damaged_batch_is_corrupt(void **state)
+UNIT_TEST(a_cut_request_is_refused_and_a_damaged_batch_is_corrupt)
 {
-    (void)state;
     uint64_t random = 0;
     for_each_request(cut_and_damage, &random);
     assert_true(random > 0);
@@ -116,9 +114,8 @@ static struct bytes some_bytes(uint64_t draw)
     return (struct bytes){source, draw % 3 == 0 ? 0 : draw % sizeof(source)};
 }
 
-static void a_written_batch_reads_back_the_same(void **state)
+UNIT_TEST(a_written_batch_reads_back_the_same)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 300; seed++) {
         struct text_pool scratch = {0};
         struct bytes records[4];
@@ -173,9 +170,8 @@ static void expect_plain(enum kafka_compression compression,
     buffer_fini(&plain);
 }
 
-static void decompression_stays_within_its_input_and_its_limit(void **state)
+UNIT_TEST(decompression_stays_within_its_input_and_its_limit)
 {
-    (void)state;
     const struct bytes snappy = BYTES_LITERAL("\x08\x04xy\x09\x02");
     const struct bytes lz4 =
         BYTES_LITERAL("\x04\x22\x4d\x18\x60\x40\x82\x09\0\0\0\x80xyxyxyxy\0\0\0\0");
@@ -202,9 +198,8 @@ fail_with(struct text_pool *scratch, struct bytes request, enum port_code code, 
     return kafka_exchange_finish(scratch, request, LISTENER, &answer);
 }
 
-static void failures_are_told_in_the_terms_of_the_version(void **state)
+UNIT_TEST(failures_are_told_in_the_terms_of_the_version)
 {
-    (void)state;
     struct text_pool scratch = {0};
     assert_bytes_equal(fail_with(&scratch, END_TXN("\x02"), PORT_ABORTED, 90).response,
                        BYTES_LITERAL("\0\0\0\x07\0\0\0\0\0\x5a"));
@@ -220,9 +215,8 @@ static void failures_are_told_in_the_terms_of_the_version(void **state)
     text_pool_fini(&scratch);
 }
 
-static void the_coordinator_is_at_the_address_that_was_asked(void **state)
+UNIT_TEST(the_coordinator_is_at_the_address_that_was_asked)
 {
-    (void)state;
     struct text_pool scratch = {0};
     const struct bytes find = BYTES_LITERAL("\0\x0a\0\0\0\0\0\x07\xff\xff\0\x01g");
     assert_bytes_equal(kafka_exchange_start(&scratch, find, LISTENER).response,
@@ -231,9 +225,8 @@ static void the_coordinator_is_at_the_address_that_was_asked(void **state)
     text_pool_fini(&scratch);
 }
 
-static void too_many_topics_are_refused_by_name(void **state)
+UNIT_TEST(too_many_topics_are_refused_by_name)
 {
-    (void)state;
     struct text_pool scratch = {0};
     struct kafka_writer request = {0};
     buffer_append(&request.bytes, BYTES_LITERAL("\0\x03\0\x01\0\0\0\x07\xff\xff"));
@@ -249,9 +242,8 @@ static void too_many_topics_are_refused_by_name(void **state)
 }
 
 /* The bytes follow Kafka's message schemas. Correlation id 7, no client id. */
-static void flexible_versions_are_served(void **state)
+UNIT_TEST(flexible_versions_are_served)
 {
-    (void)state;
 #define BROKER                                                                                     \
     "\0\0\0\x01\x0a"                                                                               \
     "127.0.0.1"                                                                                    \
@@ -278,9 +270,8 @@ static void flexible_versions_are_served(void **state)
     text_pool_fini(&scratch);
 }
 
-static void a_group_request_is_read_whole(void **state)
+UNIT_TEST(a_group_request_is_read_whole)
 {
-    (void)state;
     struct text_pool scratch = {0};
     const struct bytes join = BYTES_LITERAL("\0\13\0\5\0\0\0\1\0\0" /* JoinGroup 5 */
                                             "\0\1g\0\0\47\20\0\0\165\60\0\1m\0\3pod\0\1t"
@@ -298,14 +289,3 @@ static void a_group_request_is_read_whole(void **state)
     }
     text_pool_fini(&scratch);
 }
-
-TEST_MAIN(kafka_exchange,
-          TEST(a_group_request_is_read_whole),
-          TEST(flexible_versions_are_served),
-          TEST(what_real_clients_send_is_read),
-          TEST(a_cut_request_is_refused_and_a_damaged_batch_is_corrupt),
-          TEST(a_written_batch_reads_back_the_same),
-          TEST(decompression_stays_within_its_input_and_its_limit),
-          TEST(failures_are_told_in_the_terms_of_the_version),
-          TEST(the_coordinator_is_at_the_address_that_was_asked),
-          TEST(too_many_topics_are_refused_by_name))

@@ -40,9 +40,8 @@ static json_t *as_response(const struct rest_call *call)
     return served_cloudtasks.rest_response(&answer, &(struct rpc_status){0}, 0, &status);
 }
 
-static void a_task_comes_back_as_it_was_sent(void **state)
+UNIT_TEST(a_task_comes_back_as_it_was_sent)
 {
-    (void)state;
     struct text_pool pool = {0};
     const struct rest_call call =
         request(&pool, &served_cloudtasks, "POST", "/v2/" QUEUE "/tasks", task);
@@ -60,9 +59,8 @@ static void a_task_comes_back_as_it_was_sent(void **state)
     text_pool_fini(&pool);
 }
 
-static void path_and_query_fill_the_request(void **state)
+UNIT_TEST(path_and_query_fill_the_request)
 {
-    (void)state;
     struct text_pool pool = {0};
     struct rest_call call = request(&pool,
                                     &served_pubsub,
@@ -87,9 +85,8 @@ static void path_and_query_fill_the_request(void **state)
     text_pool_fini(&pool);
 }
 
-static void a_value_of_the_wrong_form_is_named(void **state)
+UNIT_TEST(a_value_of_the_wrong_form_is_named)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"[]", "expected an object"},
         {"{\"task\":{\"httpRequest\":{\"body\":\"*\"}}}", "\"body\""},
@@ -108,9 +105,8 @@ static void a_value_of_the_wrong_form_is_named(void **state)
 }
 
 /* Goal: what is read can be written and read again unchanged. Method: damage a valid body. */
-static void a_damaged_body_is_refused_or_survives_a_round_trip(void **state)
+UNIT_TEST(a_damaged_body_is_refused_or_survives_a_round_trip)
 {
-    (void)state;
     uint32_t accepted = 0;
     for (uint64_t seed = 0; seed < 3000; seed++) {
         struct text_pool pool = {0};
@@ -136,9 +132,8 @@ static void a_damaged_body_is_refused_or_survives_a_round_trip(void **state)
     assert_true(accepted > 500);
 }
 
-static void the_limit_of_insert_all_is_on_its_body(void **state)
+UNIT_TEST(the_limit_of_insert_all_is_on_its_body)
 {
-    (void)state;
     struct text_pool pool = {0};
     for (int over = 0; over < 2; over++) {
         const char *body =
@@ -155,9 +150,8 @@ static void the_limit_of_insert_all_is_on_its_body(void **state)
     text_pool_fini(&pool);
 }
 
-static void copies_name_their_sources_and_conditions(void **state)
+UNIT_TEST(copies_name_their_sources_and_conditions)
 {
-    (void)state;
     struct text_pool pool = {0};
     struct rest_call call = request(&pool,
                                     &served_storage,
@@ -180,11 +174,3 @@ static void copies_name_their_sources_and_conditions(void **state)
     assert_bytes_equal(rewrite->destination->resource->bucket, BYTES_LITERAL("y"));
     text_pool_fini(&pool);
 }
-
-TEST_MAIN(rest_routes,
-          TEST(copies_name_their_sources_and_conditions),
-          TEST(the_limit_of_insert_all_is_on_its_body),
-          TEST(a_task_comes_back_as_it_was_sent),
-          TEST(path_and_query_fill_the_request),
-          TEST(a_value_of_the_wrong_form_is_named),
-          TEST(a_damaged_body_is_refused_or_survives_a_round_trip))

@@ -10,9 +10,8 @@
 
 #include <string.h>
 
-static void each_warning_comes_with_its_innermost_exception(void **state)
+UNIT_TEST(each_warning_comes_with_its_innermost_exception)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct bytes log = BYTES_LITERAL("INFO no ERROR so far\n"
                                      "WARNING:fares:dropping a row\n"
@@ -34,9 +33,8 @@ static void each_warning_comes_with_its_innermost_exception(void **state)
     text_pool_fini(&texts);
 }
 
-static void any_log_gives_printable_lines(void **state)
+UNIT_TEST(any_log_gives_printable_lines)
 {
-    (void)state;
     static const char *const parts[] = {
         "WARN ",
         "\n",
@@ -67,9 +65,8 @@ static void any_log_gives_printable_lines(void **state)
     }
 }
 
-static void exceptions_are_found_in_three_languages(void **state)
+UNIT_TEST(exceptions_are_found_in_three_languages)
 {
-    (void)state;
     struct text_pool texts = {0};
     const struct bytes log = BYTES_LITERAL(
         "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\nKeyError: 'a'\n"
@@ -89,17 +86,10 @@ static void exceptions_are_found_in_three_languages(void **state)
     text_pool_fini(&texts);
 }
 
-static void warnings_are_told_apart_by_their_words(void **state)
+UNIT_TEST(warnings_are_told_apart_by_their_words)
 {
-    (void)state;
     assert_true(log_is_about_row("SEVERE Writer: Unable to serialize record 7"));
     assert_false(log_is_about_row("WARN Unable to load the native library; throwing nothing"));
     assert_true(log_are_alike("WARN row 7 is late", "WARN row 12 is late"));
     assert_false(log_are_alike("WARN row 7 is late", "WARN row 7 is lost"));
 }
-
-TEST_MAIN(log_lines,
-          TEST(each_warning_comes_with_its_innermost_exception),
-          TEST(exceptions_are_found_in_three_languages),
-          TEST(any_log_gives_printable_lines),
-          TEST(warnings_are_told_apart_by_their_words))

@@ -13,9 +13,8 @@ static const char *fill(struct text_pool *texts, enum terms_engine engine, const
     return phrase_fill(texts, &terms_by_engine[engine], FEED_TOPIC, text);
 }
 
-static void slots_take_the_terms_of_the_engine(void **state)
+UNIT_TEST(slots_take_the_terms_of_the_engine)
 {
-    (void)state;
     struct text_pool texts = {0};
     const char *text = "the {job} lost {record} 3, which was {released}";
     assert_string_equal(fill(&texts, TERMS_WORKER, text),
@@ -27,9 +26,8 @@ static void slots_take_the_terms_of_the_engine(void **state)
     text_pool_fini(&texts);
 }
 
-static void no_title_or_remedy_has_an_unknown_slot(void **state)
+UNIT_TEST(no_title_or_remedy_has_an_unknown_slot)
 {
-    (void)state;
     static const char *const remedies[] = {
 #define X(constant, text, premises) (text),
 #include "reports/story/words/remedies.def"
@@ -48,9 +46,8 @@ static void no_title_or_remedy_has_an_unknown_slot(void **state)
 }
 
 /* Terms become part of a format of printf. */
-static void no_term_has_a_percent_sign(void **state)
+UNIT_TEST(no_term_has_a_percent_sign)
 {
-    (void)state;
     static const char all[] =
 #define X(slot, ...) #__VA_ARGS__
 #include "sim/core/engine/terms.def"
@@ -58,8 +55,3 @@ static void no_term_has_a_percent_sign(void **state)
         ;
     assert_null(strchr(all, '%'));
 }
-
-TEST_MAIN(phrase,
-          TEST(slots_take_the_terms_of_the_engine),
-          TEST(no_title_or_remedy_has_an_unknown_slot),
-          TEST(no_term_has_a_percent_sign))

@@ -5,9 +5,8 @@
 
 #include "sinks/base/test.h"
 
-static void each_form_names_its_kind(void **state)
+UNIT_TEST(each_form_names_its_kind)
 {
-    (void)state;
     static const struct {
         const char *text;
         enum subject_filter_kind kind;
@@ -37,9 +36,8 @@ static void each_form_names_its_kind(void **state)
     assert_int_equal(filter.value, lane_make(LANE_WRITER, 1));
 }
 
-static void what_names_nothing_is_refused(void **state)
+UNIT_TEST(what_names_nothing_is_refused)
 {
-    (void)state;
     static const char *const bad[] = {
         "", "record", "record x", "identity ", "0x", "0x12345678901234567", "writer", "record  1"};
     for (size_t i = 0; i < ARRAY_COUNT(bad); i++) {
@@ -48,9 +46,8 @@ static void what_names_nothing_is_refused(void **state)
     }
 }
 
-static void a_filter_takes_its_own_entries(void **state)
+UNIT_TEST(a_filter_takes_its_own_entries)
 {
-    (void)state;
     const struct journal_entry entry = {
         .kind = HOST_RECORD,
         .lane = lane_make(LANE_WRITER, 1),
@@ -78,8 +75,3 @@ static void a_filter_takes_its_own_entries(void **state)
     const struct subject_filter who = {SUBJECT_FILTER_LANE, lane_make(LANE_WRITER, 0)};
     assert_false(subject_filter_takes(&who, &entry));
 }
-
-TEST_MAIN(subject,
-          TEST(each_form_names_its_kind),
-          TEST(what_names_nothing_is_refused),
-          TEST(a_filter_takes_its_own_entries))

@@ -7,17 +7,15 @@
 
 #include <string.h>
 
-static void a_name_of_one_word_is_kept(void **state)
+UNIT_TEST(a_name_of_one_word_is_kept)
 {
-    (void)state;
     struct text_pool texts = {0};
     assert_string_equal(operator_label(&texts, "Sink: Compactor", 3), "Compactor3");
     text_pool_fini(&texts);
 }
 
-static void similar_names_stay_distinct_and_short(void **state)
+UNIT_TEST(similar_names_stay_distinct_and_short)
 {
-    (void)state;
     static const char *const names[] = {
         "Compactor",
         "Compactor1",
@@ -44,7 +42,3 @@ static void similar_names_stay_distinct_and_short(void **state)
     }
     text_pool_fini(&texts);
 }
-
-TEST_MAIN(operator_label,
-          TEST(a_name_of_one_word_is_kept),
-          TEST(similar_names_stay_distinct_and_short))

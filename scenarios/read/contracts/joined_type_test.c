@@ -42,9 +42,8 @@ static json_t *with_row(const char *row, const char *schema)
     return json_pack("{s:[s],s:s}", "rows", row, "schema", schema);
 }
 
-static void equal_sides_keep_their_rows_and_fields(void **state)
+UNIT_TEST(equal_sides_keep_their_rows_and_fields)
 {
-    (void)state;
     struct join join = {0};
     join_sides(&join, json_object(), json_object());
     assert_null(join.problem);
@@ -54,9 +53,8 @@ static void equal_sides_keep_their_rows_and_fields(void **state)
     text_pool_fini(&join.texts);
 }
 
-static void rows_have_all_columns_and_the_old_values(void **state)
+UNIT_TEST(rows_have_all_columns_and_the_old_values)
 {
-    (void)state;
     struct join join = {0};
     join_sides(&join,
                with_row("{\"id\":1,\"size\":2,\"gone\":3}", ""),
@@ -72,9 +70,8 @@ static void rows_have_all_columns_and_the_old_values(void **state)
     text_pool_fini(&join.texts);
 }
 
-static void the_schema_is_that_with_the_columns_of_both(void **state)
+UNIT_TEST(the_schema_is_that_with_the_columns_of_both)
 {
-    (void)state;
     struct join join = {0};
     join_sides(&join, with_row("{\"id\":1,\"a\":2}", "wide"), with_row("{\"id\":1}", "narrow"));
     assert_string_equal(join.new.schema, "wide");
@@ -85,9 +82,8 @@ static void the_schema_is_that_with_the_columns_of_both(void **state)
     text_pool_fini(&join.texts);
 }
 
-static void only_what_both_declare_is_judged(void **state)
+UNIT_TEST(only_what_both_declare_is_judged)
 {
-    (void)state;
     struct join join = {0};
     join_sides(&join,
                json_pack("{s:s}", "guarantee", "at-least-once"),
@@ -99,9 +95,3 @@ static void only_what_both_declare_is_judged(void **state)
     assert_non_null(strstr(join.problem, "another key"));
     text_pool_fini(&join.texts);
 }
-
-TEST_MAIN(joined_type,
-          TEST(equal_sides_keep_their_rows_and_fields),
-          TEST(rows_have_all_columns_and_the_old_values),
-          TEST(the_schema_is_that_with_the_columns_of_both),
-          TEST(only_what_both_declare_is_judged))

@@ -29,9 +29,8 @@ static void read_type(struct text_pool *texts, int protocol, struct hosted_type 
     json_decref(hello);
 }
 
-static void only_what_the_samples_allow_is_changed(void **state)
+UNIT_TEST(only_what_the_samples_allow_is_changed)
 {
-    (void)state;
     static const struct {
         enum oddity oddity;
         const char *field;
@@ -59,9 +58,8 @@ static void only_what_the_samples_allow_is_changed(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_part_varies_only_where_it_exists_and_has_no_role(void **state)
+UNIT_TEST(a_part_varies_only_where_it_exists_and_has_no_role)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct hosted_type type;
     read_type(&texts, PYTHON, &type);
@@ -76,9 +74,8 @@ static void a_part_varies_only_where_it_exists_and_has_no_role(void **state)
     text_pool_fini(&texts);
 }
 
-static void an_ordinary_record_follows_each_odd_one(void **state)
+UNIT_TEST(an_ordinary_record_follows_each_odd_one)
 {
-    (void)state;
     struct source_record records[8] = {
         [5].record.split = 1, [6].record.split = 1, [7].record.split = 1};
     const struct source_log log = {
@@ -88,8 +85,3 @@ static void an_ordinary_record_follows_each_odd_one(void **state)
         assert_int_equal(odd_records_include(&log, i, true), i == 0 || i == 3 || i == 5);
     }
 }
-
-TEST_MAIN(odd_records,
-          TEST(only_what_the_samples_allow_is_changed),
-          TEST(a_part_varies_only_where_it_exists_and_has_no_role),
-          TEST(an_ordinary_record_follows_each_odd_one))

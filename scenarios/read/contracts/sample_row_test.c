@@ -15,9 +15,8 @@ static const char *const cases[][3] = {
     {"{}", "{\"\\\"\":[]}", "{\"\\\"\":[]}"},
 };
 
-static void two_rows_give_the_fields_of_both(void **state)
+UNIT_TEST(two_rows_give_the_fields_of_both)
 {
-    (void)state;
     struct text_pool pool = {0};
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         const struct bytes row =
@@ -27,9 +26,8 @@ static void two_rows_give_the_fields_of_both(void **state)
     text_pool_fini(&pool);
 }
 
-static void rows_of_any_types_give_json_that_a_repeat_does_not_change(void **state)
+UNIT_TEST(rows_of_any_types_give_json_that_a_repeat_does_not_change)
 {
-    (void)state;
     struct text_pool pool = {0};
     const size_t count = ARRAY_COUNT(cases) * 3;
     for (size_t i = 0; i < count * count; i++) {
@@ -41,7 +39,3 @@ static void rows_of_any_types_give_json_that_a_repeat_does_not_change(void **sta
     }
     text_pool_fini(&pool);
 }
-
-TEST_MAIN(sample_row,
-          TEST(two_rows_give_the_fields_of_both),
-          TEST(rows_of_any_types_give_json_that_a_repeat_does_not_change))

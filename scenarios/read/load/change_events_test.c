@@ -61,9 +61,8 @@ event_text(struct text_pool *texts, uint64_t dialect, size_t kind, const char *r
                              row);
 }
 
-static void every_envelope_gives_the_same_changes(void **state)
+UNIT_TEST(every_envelope_gives_the_same_changes)
 {
-    (void)state;
     static const char *const kinds[] = {"+I", "+U", "-D"};
     static const char *const keys[] = {"after.id", "payload.after.id", "id", "data.id"};
     for (uint64_t seed = 0; seed < 200; seed++) {
@@ -83,9 +82,8 @@ static void every_envelope_gives_the_same_changes(void **state)
     }
 }
 
-static void special_files_are_read_or_refused(void **state)
+UNIT_TEST(special_files_are_read_or_refused)
 {
-    (void)state;
 #define INSERT "{'op':'c','after':{'id':1},'source':{'table':'a'}}\n"
     static const char *const cases[][3] = {
         {"[{'type':'UPDATE','data':[{'id':2,'v':5},{'id':3,'v':6}],'old':[{'id':1},{'v':0}]}]",
@@ -111,7 +109,7 @@ static void special_files_are_read_or_refused(void **state)
     text_pool_fini(&texts);
 }
 
-static void check_sends_changes_and_first_rows(void **state)
+UNIT_TEST(check_sends_changes_and_first_rows)
 {
     assert_int_equal(workshop_open(state), 0);
     struct workshop *workshop = *state;
@@ -142,8 +140,3 @@ static void check_sends_changes_and_first_rows(void **state)
     workshop_must(workshop, "\"$SINKPROOF\" replay $(grep -rl file_text out --include=*.json)", 1);
     assert_int_equal(workshop_close(state), 0);
 }
-
-TEST_MAIN(change_events,
-          TEST(every_envelope_gives_the_same_changes),
-          TEST(special_files_are_read_or_refused),
-          TEST(check_sends_changes_and_first_rows))

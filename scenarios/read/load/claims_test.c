@@ -164,9 +164,8 @@ static void check_claim(const struct claim *claim)
 }
 
 /* Goal: what ships is complete. Method: load each claim's scenarios and compare. */
-static void shipped_claims_have_their_scenarios(void **state)
+UNIT_TEST(shipped_claims_have_their_scenarios)
 {
-    (void)state;
     static const struct {
         const char *path;
         uint32_t least;
@@ -187,9 +186,8 @@ static void shipped_claims_have_their_scenarios(void **state)
 
 /* Goal: the rows about the decision rule are all there, and name cases in the place of scenarios. That
  * these come out is the matrix's to show, and sim/claims/gate/cases_test.c's. */
-static void claims_about_the_decision_rule_name_cases(void **state)
+UNIT_TEST(claims_about_the_decision_rule_name_cases)
 {
-    (void)state;
     struct claim_set *set = load(GATE);
     assert_int_equal(claims_count(set), 14);
     for (uint32_t i = 0; i < claims_count(set); i++) {
@@ -207,9 +205,8 @@ static void claims_about_the_decision_rule_name_cases(void **state)
 }
 
 /* Goal: fields come through. */
-static void claim_is_read(void **state)
+UNIT_TEST(claim_is_read)
 {
-    (void)state;
     struct claim_set *set = load(CLOUDTASKS);
     const struct claim *claim = claims_find(set, "CT-EO-1");
     assert_non_null(claim);
@@ -244,9 +241,8 @@ static void claim_is_read(void **state)
     "\"scenario\":\"s\",\"small\":\"t\"" more "}"
 
 /* Goal: whatever is wrong has one line with its place. */
-static void bad_claims_are_one_line(void **state)
+UNIT_TEST(bad_claims_are_one_line)
 {
-    (void)state;
     static const struct {
         const char *json;
         const char *part;
@@ -319,9 +315,8 @@ static void bad_claims_are_one_line(void **state)
 
 /* Goal: no cut and no changed byte does harm. Method: those of a real file, of which all claims are
  * alike: every byte of the first ones, and every thirteenth of the others. */
-static void damaged_file_is_refused_or_valid(void **state)
+UNIT_TEST(damaged_file_is_refused_or_valid)
 {
-    (void)state;
     FILE *file = fopen(CLOUDTASKS, "rb");
     assert_non_null(file);
     static uint8_t data[65536];
@@ -347,10 +342,3 @@ static void damaged_file_is_refused_or_valid(void **state)
         }
     }
 }
-
-TEST_MAIN(claims,
-          TEST(shipped_claims_have_their_scenarios),
-          TEST(claims_about_the_decision_rule_name_cases),
-          TEST(claim_is_read),
-          TEST(bad_claims_are_one_line),
-          TEST(damaged_file_is_refused_or_valid))

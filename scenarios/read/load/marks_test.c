@@ -46,9 +46,8 @@ static void name_in_code(const struct mark *mark, char code[LINE_BYTES])
 }
 
 /* Goal: a bit means one mark, and a mark's name tells whose it is. */
-static void marks_are_told_apart(void **state)
+UNIT_TEST(marks_are_told_apart)
 {
-    (void)state;
     const struct mark *mark = NULL;
     for (uint32_t i = 0; mark_at(i, &mark); i++) {
         const struct mark *other = NULL;
@@ -81,9 +80,8 @@ static bool is_printed(const char *command, const char *wanted, uint32_t *lines)
 }
 
 /* Goal: what a sink taps can be named in a scenario, beside other marks. */
-static void phases_of_sinks_are_words(void **state)
+UNIT_TEST(phases_of_sinks_are_words)
 {
-    (void)state;
     for (size_t i = 0; i < catalogue_sink_count; i++) {
         const struct sink_type *sink = catalogue_sinks[i];
         assert_in_range(sink->phase_count, 0, 64);
@@ -104,9 +102,8 @@ static void phases_of_sinks_are_words(void **state)
     "grep -oE '\\b(COVER|SOMETIMES)\\([^,;]+, *[A-Z_]+' | sed 's/.*, *//' | sort -u"
 
 /* Goal: the catalogue holds the marks of the code, all of them and no other. */
-static void the_catalogue_is_what_the_code_marks(void **state)
+UNIT_TEST(the_catalogue_is_what_the_code_marks)
 {
-    (void)state;
     const struct mark *mark = NULL;
     uint32_t lines = 0;
     uint32_t count = 0;
@@ -121,9 +118,8 @@ static void the_catalogue_is_what_the_code_marks(void **state)
 }
 
 /* Goal: what no scenario can reach is asked for by the unit test that the catalogue names. */
-static void a_unit_test_asks_for_what_only_it_reaches(void **state)
+UNIT_TEST(a_unit_test_asks_for_what_only_it_reaches)
 {
-    (void)state;
     const struct mark *mark = NULL;
     for (uint32_t i = 0; mark_at(i, &mark); i++) {
         char code[LINE_BYTES];
@@ -143,9 +139,3 @@ static void a_unit_test_asks_for_what_only_it_reaches(void **state)
         }
     }
 }
-
-TEST_MAIN(marks,
-          TEST(marks_are_told_apart),
-          TEST(phases_of_sinks_are_words),
-          TEST(the_catalogue_is_what_the_code_marks),
-          TEST(a_unit_test_asks_for_what_only_it_reaches))

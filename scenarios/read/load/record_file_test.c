@@ -94,9 +94,8 @@ static struct bytes encode(struct text_pool *texts, uint64_t *seed, const char *
     return (struct bytes){(const uint8_t *)start, (size_t)(to - start)};
 }
 
-static void layout_and_encoding_do_not_change_the_records(void **state)
+UNIT_TEST(layout_and_encoding_do_not_change_the_records)
 {
-    (void)state;
     static const char *const layouts[][3] = {
         {"", "\n", ""},
         {"", "\r\n\r\n", "\r\n\x1a"},
@@ -133,9 +132,8 @@ static void layout_and_encoding_do_not_change_the_records(void **state)
     }
 }
 
-static void values_and_keys_are_kept_as_written(void **state)
+UNIT_TEST(values_and_keys_are_kept_as_written)
 {
-    (void)state;
     static const struct {
         const char *text;
         const char *field;
@@ -160,9 +158,8 @@ static void values_and_keys_are_kept_as_written(void **state)
 }
 
 /* Random cells, written by the rules of RFC 4180 in each dialect, must come back as they were. */
-static void csv_cells_survive_every_dialect(void **state)
+UNIT_TEST(csv_cells_survive_every_dialect)
 {
-    (void)state;
     static const char *const pieces[] = {
         "a", "007", ",", ";", "\t", "\"", "\n", " ", "\xc3\xa9", "\\", "{"};
     static const char *const dialects[][3] = {
@@ -208,9 +205,8 @@ static void csv_cells_survive_every_dialect(void **state)
     }
 }
 
-static void a_bad_or_ambiguous_file_gets_its_place_and_cause(void **state)
+UNIT_TEST(a_bad_or_ambiguous_file_gets_its_place_and_cause)
 {
-    (void)state;
     static const char *const cases[][3] = {
         {"{}\r\n{\"a\":\"caf\xe9\"}", NULL, "line 2, column 10: not valid UTF-8"},
         {"\xff\xfe\x01\xd8\x01\x01", NULL, "not valid UTF-16"},
@@ -242,9 +238,3 @@ static void a_bad_or_ambiguous_file_gets_its_place_and_cause(void **state)
         scenario_give_all(&parsed.store);
     }
 }
-
-TEST_MAIN(record_file,
-          TEST(layout_and_encoding_do_not_change_the_records),
-          TEST(values_and_keys_are_kept_as_written),
-          TEST(csv_cells_survive_every_dialect),
-          TEST(a_bad_or_ambiguous_file_gets_its_place_and_cause))

@@ -54,9 +54,8 @@ static void assert_holds(struct large *large, uint64_t seed)
     assert_true(result->effects >= large->scenario->config.job.log->record_count);
 }
 
-static void wide_long_and_heavy_runs_hold(void **state)
+UNIT_TEST(wide_long_and_heavy_runs_hold)
 {
-    (void)state;
     static const char *const cases[] = {
         TASKS "'workload':{'records':600},'engine':{'subtasks':256,'routing':'round_robin','"
               "chained':false}",
@@ -76,9 +75,8 @@ static void wide_long_and_heavy_runs_hold(void **state)
     }
 }
 
-static void a_writer_writes_to_300_tables_and_closes_them(void **state)
+UNIT_TEST(a_writer_writes_to_300_tables_and_closes_them)
 {
-    (void)state;
     static const char *const modes[] = {"'bigquery-exactly-once'",
                                         "'bigquery-at-least-once'",
                                         ("'bigquery-file-loads','options':{'staging_path':'gs://"
@@ -105,9 +103,8 @@ static void a_writer_writes_to_300_tables_and_closes_them(void **state)
     }
 }
 
-static void faults_reach_the_second_half_of_a_long_run(void **state)
+UNIT_TEST(faults_reach_the_second_half_of_a_long_run)
 {
-    (void)state;
     struct large large = {0};
     open_large(&large, TASKS "'workload':{'records':1200},'faults':{'kinds':['crash']}");
     uint32_t late_crashes = 0;
@@ -126,9 +123,8 @@ static void faults_reach_the_second_half_of_a_long_run(void **state)
     close_large(&large);
 }
 
-static void a_budget_that_is_too_small_is_named(void **state)
+UNIT_TEST(a_budget_that_is_too_small_is_named)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {TASKS "'workload':{'records':80000},'budgets':{'arena_bytes':65536}",
          "budgets.arena_bytes"},
@@ -143,9 +139,3 @@ static void a_budget_that_is_too_small_is_named(void **state)
         close_large(&large);
     }
 }
-
-TEST_MAIN(scenario_size,
-          TEST(wide_long_and_heavy_runs_hold),
-          TEST(a_writer_writes_to_300_tables_and_closes_them),
-          TEST(faults_reach_the_second_half_of_a_long_run),
-          TEST(a_budget_that_is_too_small_is_named))

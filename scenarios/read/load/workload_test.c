@@ -71,9 +71,8 @@ static uint32_t count_trait(const struct source_log *log, uint8_t trait)
 /* --- generated ----------------------------------------------------------------------------------- */
 
 /* Goal: ids, splits and positions are consistent, for every count of records and splits. */
-static void records_of_a_split_are_contiguous(void **state)
+UNIT_TEST(records_of_a_split_are_contiguous)
 {
-    (void)state;
     for (uint32_t count = 1; count < 40; count++) {
         for (uint32_t splits = 1; splits <= 7; splits++) {
             struct workload_options options = plain;
@@ -96,9 +95,8 @@ static void records_of_a_split_are_contiguous(void **state)
 }
 
 /* Goal: values begin with the record id and are all different; digests are theirs. */
-static void value_begins_with_the_record_id(void **state)
+UNIT_TEST(value_begins_with_the_record_id)
 {
-    (void)state;
     struct made made;
     generate(&made, &plain);
     for (uint32_t i = 0; i < 16; i++) {
@@ -119,9 +117,8 @@ static void value_begins_with_the_record_id(void **state)
 }
 
 /* Goal: the same options give the same records, another seed others. */
-static void records_depend_on_the_seed_alone(void **state)
+UNIT_TEST(records_depend_on_the_seed_alone)
 {
-    (void)state;
     struct made first;
     struct made second;
     struct made other;
@@ -146,9 +143,8 @@ static void records_depend_on_the_seed_alone(void **state)
 }
 
 /* Goal: equal payloads are equal, and the judge is told. */
-static void equal_payloads_are_equal(void **state)
+UNIT_TEST(equal_payloads_are_equal)
 {
-    (void)state;
     struct workload_options options = plain;
     options.equal_payloads = true;
     struct made made;
@@ -161,9 +157,8 @@ static void equal_payloads_are_equal(void **state)
 }
 
 /* Goal: a share is met exactly, to one record, and a record has one trait at most. */
-static void shares_are_met_exactly(void **state)
+UNIT_TEST(shares_are_met_exactly)
 {
-    (void)state;
     for (uint64_t seed = 1; seed < 50; seed++) {
         struct workload_options options = plain;
         options.record_count = 240;
@@ -192,9 +187,8 @@ static void shares_are_met_exactly(void **state)
 }
 
 /* Goal: a tenth of the records is the one before it, byte for byte, and its own split's. */
-static void repeats_are_the_record_before_them(void **state)
+UNIT_TEST(repeats_are_the_record_before_them)
 {
-    (void)state;
     for (uint64_t seed = 1; seed < 20; seed++) {
         struct workload_options options = plain;
         options.record_count = 400;
@@ -219,9 +213,8 @@ static void repeats_are_the_record_before_them(void **state)
 }
 
 /* Goal: shared keys are as many as asked for, and the skew favours the first one. */
-static void shared_keys_follow_count_and_skew(void **state)
+UNIT_TEST(shared_keys_follow_count_and_skew)
 {
-    (void)state;
     struct workload_options options = plain;
     options.record_count = 400;
     options.keys = WORKLOAD_KEYS_SHARED;
@@ -247,9 +240,8 @@ static void shared_keys_follow_count_and_skew(void **state)
 }
 
 /* Goal: a key is inserted before it is changed; with inserts, nothing is changed. */
-static void change_follows_an_insert_of_its_key(void **state)
+UNIT_TEST(change_follows_an_insert_of_its_key)
 {
-    (void)state;
     struct workload_options options = plain;
     options.record_count = 200;
     options.keys = WORKLOAD_KEYS_SHARED;
@@ -272,9 +264,8 @@ static void change_follows_an_insert_of_its_key(void **state)
 /* --- the user's own ------------------------------------------------------------------------------ */
 
 /* Goal: lines come through in order of splits; blank lines and endings do not matter. */
-static void lines_become_records(void **state)
+UNIT_TEST(lines_become_records)
 {
-    (void)state;
     struct made made;
     assert_int_equal(read_lines(&made,
                                 "{\"value\":\"b\",\"split\":1,\"key\":\"k\",\"change\":\"-D\"}\r\n"
@@ -298,9 +289,8 @@ static void lines_become_records(void **state)
 }
 
 /* Goal: values that come twice are noticed. */
-static void repeated_value_is_noticed(void **state)
+UNIT_TEST(repeated_value_is_noticed)
 {
-    (void)state;
     struct made made;
     assert_int_equal(read_lines(&made, "{\"value\":\"a\"}\n{\"value\":\"a\",\"split\":1}\n"),
                      ERR_OK);
@@ -309,9 +299,8 @@ static void repeated_value_is_noticed(void **state)
 }
 
 /* Goal: a bad line is named with its number, in one line. */
-static void bad_line_is_named(void **state)
+UNIT_TEST(bad_line_is_named)
 {
-    (void)state;
     static const struct {
         const char *lines;
         const char *message;
@@ -352,9 +341,8 @@ static void bad_line_is_named(void **state)
 /* --- the index ----------------------------------------------------------------------------------- */
 
 /* Goal: whatever was found before, and wherever it leads to guess, each digest gives its record. */
-static void guesses_change_no_answer(void **state)
+UNIT_TEST(guesses_change_no_answer)
 {
-    (void)state;
     struct made made = {0};
     struct reader reader = {.name = "test", .fault = &made.fault, .memory = &made.store};
     struct record_index index = {0};
@@ -376,9 +364,8 @@ static void guesses_change_no_answer(void **state)
 
 /* Goal: digests that meet in one slot are kept apart, the first of equal ones stays, and an unknown
  * one is nobody's. */
-static void index_finds_what_was_added(void **state)
+UNIT_TEST(index_finds_what_was_added)
 {
-    (void)state;
     struct made made = {0};
     struct reader reader = {.name = "test", .fault = &made.fault, .memory = &made.store};
     struct record_index index = {0};
@@ -395,18 +382,3 @@ static void index_finds_what_was_added(void **state)
     assert_int_equal(record_index_find(&index, 4u << 4), 0);
     give_back(&made);
 }
-
-TEST_MAIN(workload,
-          TEST(records_of_a_split_are_contiguous),
-          TEST(value_begins_with_the_record_id),
-          TEST(records_depend_on_the_seed_alone),
-          TEST(equal_payloads_are_equal),
-          TEST(shares_are_met_exactly),
-          TEST(repeats_are_the_record_before_them),
-          TEST(shared_keys_follow_count_and_skew),
-          TEST(change_follows_an_insert_of_its_key),
-          TEST(lines_become_records),
-          TEST(repeated_value_is_noticed),
-          TEST(bad_line_is_named),
-          TEST(index_finds_what_was_added),
-          TEST(guesses_change_no_answer))

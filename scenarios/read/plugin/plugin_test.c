@@ -50,7 +50,7 @@ static void check_change(struct workshop *workshop, const struct change *change,
 
 /* Goal: what can be seen of a plugin before a run is one line with path, value seen and value wanted,
  * and status 2. Method: types with one member wrong, and objects that are none. */
-static void a_plugin_that_does_not_fit_is_one_line(void **state)
+TEST_IN_WORKSHOP(a_plugin_that_does_not_fit_is_one_line)
 {
     static const struct {
         const char *old;
@@ -120,7 +120,7 @@ static void a_plugin_that_does_not_fit_is_one_line(void **state)
 
 /* Goal: a plugin whose messages lie otherwise than the host's is refused, not run. Method: the tables
  * of a generic.def with one line changed. */
-static void a_plugin_with_other_tables_is_one_line(void **state)
+TEST_IN_WORKSHOP(a_plugin_with_other_tables_is_one_line)
 {
     static const struct {
         const char *old;
@@ -163,7 +163,7 @@ static void a_plugin_with_other_tables_is_one_line(void **state)
 
 /* Goal: a sink that crashes, hangs, leaks or breaks the contract costs its runs and not the sweep, and
  * is named with a seed and the command that replays it. */
-static void misbehaviour_is_told_with_its_seed(void **state)
+TEST_IN_WORKSHOP(misbehaviour_is_told_with_its_seed)
 {
     static const struct change changes[] = {
         {.name = "quits",
@@ -213,7 +213,7 @@ static void misbehaviour_is_told_with_its_seed(void **state)
     }
 }
 
-static void a_crash_and_a_hang_are_told_with_their_seeds(void **state)
+TEST_IN_WORKSHOP(a_crash_and_a_hang_are_told_with_their_seeds)
 {
     static const struct change crash = {
         .name = "crashes",
@@ -243,7 +243,7 @@ static void a_crash_and_a_hang_are_told_with_their_seeds(void **state)
 
 /* Goal: a sink that uses more than its state, the time and the event is caught as such, with status
  * 3. Method: one for each thing that it must not use. */
-static void nondeterminism_is_status_3_with_a_seed(void **state)
+TEST_IN_WORKSHOP(nondeterminism_is_status_3_with_a_seed)
 {
     static const struct change changes[] = {
         {.name = "globals",
@@ -288,7 +288,7 @@ static void nondeterminism_is_status_3_with_a_seed(void **state)
 }
 
 /* Goal: a plugin that is in order is told so by the same commands. */
-static void a_good_plugin_is_as_expected(void **state)
+TEST_IN_WORKSHOP(a_good_plugin_is_as_expected)
 {
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -315,7 +315,7 @@ static void a_good_plugin_is_as_expected(void **state)
 /* Goal: --break stops a debugger before the event, in the run, and the run can go on into the sink.
  * Method: without a debugger the signal ends the process; with gdb, if it is there, a breakpoint in
  * the plugin is met behind the stop. */
-static void break_stops_before_the_event(void **state)
+TEST_IN_WORKSHOP(break_stops_before_the_event)
 {
     struct workshop *workshop = *state;
     const char *replay = "\"$SINKPROOF\" replay scenario.json --sink ./good.so --seed 3 --until 30";
@@ -342,12 +342,3 @@ static void break_stops_before_the_event(void **state)
     workshop_says(workshop, "sink.c:");
     workshop_says(workshop, "seed 3, ");
 }
-
-TEST_MAIN(plugin,
-          WORKSHOP_TEST(a_plugin_that_does_not_fit_is_one_line),
-          WORKSHOP_TEST(a_plugin_with_other_tables_is_one_line),
-          WORKSHOP_TEST(misbehaviour_is_told_with_its_seed),
-          WORKSHOP_TEST(a_crash_and_a_hang_are_told_with_their_seeds),
-          WORKSHOP_TEST(nondeterminism_is_status_3_with_a_seed),
-          WORKSHOP_TEST(a_good_plugin_is_as_expected),
-          WORKSHOP_TEST(break_stops_before_the_event))

@@ -27,9 +27,8 @@ static const char *line_of(struct text_pool *texts, const struct project_check *
     return line;
 }
 
-static void a_check_has_its_keys_and_the_defaults_that_it_does_not_replace(void **state)
+UNIT_TEST(a_check_has_its_keys_and_the_defaults_that_it_does_not_replace)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct document file = {.texts = &texts, .path = "f"};
     const struct project_check *one = project_config_parse(&file, BYTES_LITERAL(FILE_OF_TWO));
@@ -44,9 +43,8 @@ static void a_check_has_its_keys_and_the_defaults_that_it_does_not_replace(void 
     text_pool_fini(&texts);
 }
 
-static void ordinary_yaml_means_what_it_says(void **state)
+UNIT_TEST(ordinary_yaml_means_what_it_says)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"command: >\n      a\n      b \\\n      c\n        d\n", "x <a> <b> <c> <d>"},
         {"command: |\n      a \\\n      \"b \\\"c\" d\\ e\n", "x <a> <b \"c> <d e>"},
@@ -73,9 +71,8 @@ static void ordinary_yaml_means_what_it_says(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_variable_may_use_earlier_ones(void **state)
+UNIT_TEST(a_variable_may_use_earlier_ones)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct document file = {.texts = &texts, .path = "f"};
     const struct project_check *check = project_config_parse(
@@ -87,9 +84,8 @@ static void a_variable_may_use_earlier_ones(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_mistake_is_refused_with_its_line(void **state)
+UNIT_TEST(a_mistake_is_refused_with_its_line)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"", "f: the file is empty"},
         {"check: {}", "f:1: check: unknown key"},
@@ -121,9 +117,8 @@ static void a_mistake_is_refused_with_its_line(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_damaged_file_gives_checks_or_one_line(void **state)
+UNIT_TEST(a_damaged_file_gives_checks_or_one_line)
 {
-    (void)state;
     for (size_t at = 0; at < strlen(FILE_OF_TWO); at++) {
         for (const char *byte = "\n :'[{-#$\\>"; *byte != '\0'; byte++) {
             char text[] = FILE_OF_TWO;
@@ -137,10 +132,3 @@ static void a_damaged_file_gives_checks_or_one_line(void **state)
         }
     }
 }
-
-TEST_MAIN(config,
-          TEST(a_check_has_its_keys_and_the_defaults_that_it_does_not_replace),
-          TEST(ordinary_yaml_means_what_it_says),
-          TEST(a_variable_may_use_earlier_ones),
-          TEST(a_mistake_is_refused_with_its_line),
-          TEST(a_damaged_file_gives_checks_or_one_line))

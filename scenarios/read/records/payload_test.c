@@ -41,9 +41,8 @@ static const char *keys_in(struct text_pool *pool, struct bytes data, const char
                                              : "unreadable";
 }
 
-static void text_is_read_in_its_usual_packings(void **state)
+UNIT_TEST(text_is_read_in_its_usual_packings)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {" {\"id\": \"a\"}\n", "a "},
         {"\xef\xbb\xbf{\"id\":1}", "1 "},
@@ -92,9 +91,8 @@ static void text_is_read_in_its_usual_packings(void **state)
     text_pool_fini(&pool);
 }
 
-static void binary_formats_are_read_also_in_base64(void **state)
+UNIT_TEST(binary_formats_are_read_also_in_base64)
 {
-    (void)state;
     const struct bytes samples[] = {BYTES_LITERAL(GZIP),
                                     BYTES_LITERAL(ZLIB),
                                     BYTES_LITERAL(AVRO),
@@ -113,9 +111,8 @@ static void binary_formats_are_read_also_in_base64(void **state)
 }
 
 /* No part of a file may pass for the whole. */
-static void a_file_that_is_cut_off_is_damaged(void **state)
+UNIT_TEST(a_file_that_is_cut_off_is_damaged)
 {
-    (void)state;
     const struct bytes samples[] = {
         BYTES_LITERAL(GZIP), BYTES_LITERAL(AVRO), {parquet_sample, sizeof(parquet_sample)}};
     for (size_t i = 0; i < ARRAY_COUNT(samples); i++) {
@@ -130,9 +127,8 @@ static void a_file_that_is_cut_off_is_damaged(void **state)
     }
 }
 
-static void changed_bytes_give_rows_or_a_problem(void **state)
+UNIT_TEST(changed_bytes_give_rows_or_a_problem)
 {
-    (void)state;
     const struct bytes samples[] = {
         BYTES_LITERAL(GZIP),
         BYTES_LITERAL(AVRO),
@@ -157,9 +153,8 @@ static void changed_bytes_give_rows_or_a_problem(void **state)
     assert_in_range(unread, 1, seeds - 1);
 }
 
-static void layers_have_a_limit(void **state)
+UNIT_TEST(layers_have_a_limit)
 {
-    (void)state;
     struct text_pool pool = {0};
     struct bytes data = BYTES_LITERAL("{\"id\":1}");
     for (uint32_t layers = 1; layers <= 9; layers++) {
@@ -168,10 +163,3 @@ static void layers_have_a_limit(void **state)
     }
     text_pool_fini(&pool);
 }
-
-TEST_MAIN(payload,
-          TEST(text_is_read_in_its_usual_packings),
-          TEST(binary_formats_are_read_also_in_base64),
-          TEST(a_file_that_is_cut_off_is_damaged),
-          TEST(changed_bytes_give_rows_or_a_problem),
-          TEST(layers_have_a_limit))

@@ -99,9 +99,8 @@ decode(struct bytes payload, void **block, size_t *block_size, const struct allo
 }
 
 /* Goal: the payload is the canonical form of a task that posts the record's value. */
-static void payload_is_a_task_with_the_value(void **state)
+UNIT_TEST(payload_is_a_task_with_the_value)
 {
-    (void)state;
     struct wired wired;
     wire(&wired, &four, false);
     const struct allocator allocator = allocator_of_malloc();
@@ -132,9 +131,8 @@ static void payload_is_a_task_with_the_value(void **state)
 }
 
 /* Goal: each trait makes its own callback fail, or the service refuse. Method: all records have it. */
-static void traits_do_what_they_say(void **state)
+UNIT_TEST(traits_do_what_they_say)
 {
-    (void)state;
     const struct ratio all = {1, 1};
     for (uint32_t trait = 1; trait <= RECORD_POISON_RESOLVER; trait *= 2) {
         struct workload_options options = four;
@@ -178,9 +176,8 @@ static void traits_do_what_they_say(void **state)
 }
 
 /* Goal: the extractor gives the key, and nothing where there is none. */
-static void extractor_gives_the_key(void **state)
+UNIT_TEST(extractor_gives_the_key)
 {
-    (void)state;
     struct wired wired;
     wire(&wired, &four, true);
     struct bytes id = {0};
@@ -197,9 +194,8 @@ static void extractor_gives_the_key(void **state)
 }
 
 /* Goal: a record that is not from the log is the user's failure, not a read past its end. */
-static void foreign_record_is_refused(void **state)
+UNIT_TEST(foreign_record_is_refused)
 {
-    (void)state;
     struct wired wired;
     wire(&wired, &four, true);
     struct sink_record record = wired.log.records[0].record;
@@ -219,9 +215,8 @@ static void foreign_record_is_refused(void **state)
 
 /* Goal: rows and entries carry the record's value as it is, and what the store is to refuse carries
  * none. */
-static void generic_payloads_are_values(void **state)
+UNIT_TEST(generic_payloads_are_values)
 {
-    (void)state;
     static const struct wiring *const wirings[] = {&wiring_table, &wiring_keyed};
     for (size_t i = 0; i < ARRAY_COUNT(wirings); i++) {
         struct wired wired;
@@ -256,9 +251,8 @@ static uint32_t column_count(struct bytes description, const struct allocator *a
 
 /* Goal: from its position on a record has one more column, what has grown stays so, and rows of before are not
  * changed. Method: each record with each version that may be known. */
-static void records_grow_at_their_position(void **state)
+UNIT_TEST(records_grow_at_their_position)
 {
-    (void)state;
     struct wired wired;
     struct allocator allocator = allocator_of_malloc();
     wire(&wired, &four, false);
@@ -294,9 +288,8 @@ static void records_grow_at_their_position(void **state)
 }
 
 /* Goal: the judge knows how long a unit lives and a commit is remembered. */
-static void table_windows_follow_the_options(void **state)
+UNIT_TEST(table_windows_follow_the_options)
 {
-    (void)state;
     const struct sink_type *sink = catalogue_sink(BYTES_LITERAL("generic-transactional"));
     const struct model_type *model = catalogue_model(BYTES_LITERAL("table"));
     struct wired wired;
@@ -318,9 +311,8 @@ static void table_windows_follow_the_options(void **state)
 }
 
 /* Goal: destinations by split are the model's queues, in turn. */
-static void destinations_follow_the_splits(void **state)
+UNIT_TEST(destinations_follow_the_splits)
 {
-    (void)state;
     struct wired wired;
     wire(&wired, &four, false);
     struct sink_option_value values[64];
@@ -351,9 +343,8 @@ static void destinations_follow_the_splits(void **state)
 }
 
 /* Goal: windows are those that the protocol states for the default options. */
-static void windows_follow_the_protocol(void **state)
+UNIT_TEST(windows_follow_the_protocol)
 {
-    (void)state;
     struct wired wired;
     wire(&wired, &four, false);
     struct wiring_windows windows;
@@ -372,7 +363,7 @@ static void windows_follow_the_protocol(void **state)
 
 /* Goal: the latest release of a name is the last that the model can draw: observed, names outlive a
  * fixed reading by 90 minutes (T4). */
-static void the_latest_release_counts_what_was_observed(void **state)
+UNIT_TEST(the_latest_release_counts_what_was_observed)
 {
     static const struct {
         enum profile profile;
@@ -393,7 +384,6 @@ static void the_latest_release_counts_what_was_observed(void **state)
     };
     struct wired wired;
     struct sink_option_value values[64];
-    (void)state;
     wire(&wired, &four, false);
     assert_true(cloudtasks_model.option_count <= ARRAY_COUNT(values));
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -443,10 +433,9 @@ static void wire_generic(struct wired *wired, struct sink_type *sink, bool by_sp
 
 /* Goal: a generic Put carries the record's key and value, which is recognised, and names the store
  * of its split if there are several. Method: decode what the serializer gives. */
-static void generic_payload_is_a_put_of_key_and_value(void **state)
+UNIT_TEST(generic_payload_is_a_put_of_key_and_value)
 {
     const struct allocator allocator = allocator_of_malloc();
-    (void)state;
     for (uint32_t by_split = 0; by_split < 2; by_split++) {
         struct wired wired;
         struct sink_type sink;
@@ -476,12 +465,11 @@ static void generic_payload_is_a_put_of_key_and_value(void **state)
 }
 
 /* Goal: what a sink of the generic store does not say has a default; what it says counts. */
-static void generic_windows_follow_the_options(void **state)
+UNIT_TEST(generic_windows_follow_the_options)
 {
     struct wired wired;
     struct sink_type sink;
     struct wiring_windows windows;
-    (void)state;
     wire_generic(&wired, &sink, false);
     wiring_generic.windows(&wired.input, &windows);
     assert_int_equal(windows.request_timeout, SECONDS(60));
@@ -495,17 +483,3 @@ static void generic_windows_follow_the_options(void **state)
     assert_int_equal(windows.concurrency_max, 7);
     give_back(&wired);
 }
-
-TEST_MAIN(wiring,
-          TEST(payload_is_a_task_with_the_value),
-          TEST(traits_do_what_they_say),
-          TEST(extractor_gives_the_key),
-          TEST(foreign_record_is_refused),
-          TEST(generic_payloads_are_values),
-          TEST(records_grow_at_their_position),
-          TEST(table_windows_follow_the_options),
-          TEST(destinations_follow_the_splits),
-          TEST(windows_follow_the_protocol),
-          TEST(the_latest_release_counts_what_was_observed),
-          TEST(generic_payload_is_a_put_of_key_and_value),
-          TEST(generic_windows_follow_the_options))

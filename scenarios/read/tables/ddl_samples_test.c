@@ -19,9 +19,8 @@ static void gives(const char *ddl, const char *table, uint32_t index, const char
     text_pool_fini(&pool);
 }
 
-static void columns_get_edge_values_and_then_none(void **state)
+UNIT_TEST(columns_get_edge_values_and_then_none)
 {
-    (void)state;
     gives(SPANNER, "db/T", 2, "{\"Id\":9223372036854775807,\"to\":[\"a\"],\"d\":\"9999-12-31\"}");
     gives(SPANNER, "db/T", SAMPLE_NULLS, "{\"Id\":1,\"to\":null,\"d\":null}");
     gives(SPANNER, "db/T", SAMPLE_MISSING, "{\"Id\":1}");
@@ -32,16 +31,14 @@ static void columns_get_edge_values_and_then_none(void **state)
           "{\"id\":-2147483648,\"N\":\"0\"}");
 }
 
-static void rows_that_the_table_could_refuse_are_not_made(void **state)
+UNIT_TEST(rows_that_the_table_could_refuse_are_not_made)
 {
-    (void)state;
     gives("create table t (id int check (id > 0))", "t", 0, "");
     gives("create table t (id int, a inet not null)", "t", 0, "");
 }
 
-static void any_text_gives_an_object_or_nothing(void **state)
+UNIT_TEST(any_text_gives_an_object_or_nothing)
 {
-    (void)state;
     static const char symbols[] = "(),;`\"\\<' ";
     for (uint64_t seed = 0; seed < 2000; seed++) {
         struct text_pool pool = {0};
@@ -52,8 +49,3 @@ static void any_text_gives_an_object_or_nothing(void **state)
         text_pool_fini(&pool);
     }
 }
-
-TEST_MAIN(ddl_samples,
-          TEST(columns_get_edge_values_and_then_none),
-          TEST(rows_that_the_table_could_refuse_are_not_made),
-          TEST(any_text_gives_an_object_or_nothing))

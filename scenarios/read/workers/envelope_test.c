@@ -10,9 +10,8 @@
 
 #include <string.h>
 
-static void only_a_sample_with_data_at_its_top_is_unwrapped(void **state)
+UNIT_TEST(only_a_sample_with_data_at_its_top_is_unwrapped)
 {
-    (void)state;
     static const char *const cases[][3] = {
         {"a,{n}", "a,{n}", "{n}"},
         {"{\"@data\":{\"a\":{n}},\"@key\":{n}}", "{\"a\":{n}}", "{n}"},
@@ -33,9 +32,8 @@ static void only_a_sample_with_data_at_its_top_is_unwrapped(void **state)
     text_pool_fini(&pool);
 }
 
-static void a_message_without_data_has_the_attributes_of_its_present_sample(void **state)
+UNIT_TEST(a_message_without_data_has_the_attributes_of_its_present_sample)
 {
-    (void)state;
     struct text_pool pool = {0};
     struct feed_envelope envelope;
     struct bytes sample = BYTES_LITERAL("{\"@attributes\": {\"id\": \"a\"}, \"@data\": \"\"}");
@@ -51,9 +49,8 @@ static void a_message_without_data_has_the_attributes_of_its_present_sample(void
     text_pool_fini(&pool);
 }
 
-static void a_mistake_is_named(void **state)
+UNIT_TEST(a_mistake_is_named)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"{\"@data\":1,}", "is not JSON"},
         {"{\"@data\":1,\"@attributes\":[]}", "not an object"},
@@ -70,9 +67,8 @@ static void a_mistake_is_named(void **state)
     text_pool_fini(&pool);
 }
 
-static void every_attribute_gets_its_marker_or_there_are_too_many(void **state)
+UNIT_TEST(every_attribute_gets_its_marker_or_there_are_too_many)
 {
-    (void)state;
     for (uint32_t seed = 1; seed <= 400; seed++) {
         struct text_pool pool = {0};
         const uint32_t count = (uint32_t)(digest_mix(seed) % (ENVELOPE_ATTRIBUTES_MAX + 5));
@@ -94,9 +90,3 @@ static void every_attribute_gets_its_marker_or_there_are_too_many(void **state)
         text_pool_fini(&pool);
     }
 }
-
-TEST_MAIN(envelope,
-          TEST(a_message_without_data_has_the_attributes_of_its_present_sample),
-          TEST(only_a_sample_with_data_at_its_top_is_unwrapped),
-          TEST(a_mistake_is_named),
-          TEST(every_attribute_gets_its_marker_or_there_are_too_many))

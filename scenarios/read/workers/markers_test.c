@@ -7,9 +7,8 @@
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
-static void every_marker_is_found_between_other_digits(void **state)
+UNIT_TEST(every_marker_is_found_between_other_digits)
 {
-    (void)state;
     for (uint32_t row = 1; row <= MARKER_ROWS_MAX; row++) {
         struct text_pool pool = {0};
         struct bytes rest = markers_fill(&pool, BYTES_LITERAL("135{n}7 {n}"), row);
@@ -20,9 +19,8 @@ static void every_marker_is_found_between_other_digits(void **state)
     }
 }
 
-static void a_marker_with_one_wrong_digit_is_none(void **state)
+UNIT_TEST(a_marker_with_one_wrong_digit_is_none)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 5000; seed++) {
         struct text_pool pool = {0};
         const uint64_t random = digest_mix(seed);
@@ -36,9 +34,8 @@ static void a_marker_with_one_wrong_digit_is_none(void **state)
     }
 }
 
-static void a_place_keeps_the_form_of_its_value(void **state)
+UNIT_TEST(a_place_keeps_the_form_of_its_value)
 {
-    (void)state;
     static const char *const cases[][3] = {
         {"{\"a\":7,\"b\":{\"c\":\"x\"},\"d\":\"12\"}",
          "d,a,b.c,a",
@@ -59,9 +56,8 @@ static void a_place_keeps_the_form_of_its_value(void **state)
     text_pool_fini(&pool);
 }
 
-static void ids_are_suggested_first_and_categories_never(void **state)
+UNIT_TEST(ids_are_suggested_first_and_categories_never)
 {
-    (void)state;
     const struct bytes samples[] = {
         BYTES_LITERAL("{\"paid\":3,\"shop_id\":1,\"eventId\":\"a\",\"order\":{\"id\":1}}"),
         BYTES_LITERAL("{\"paid\":4,\"shop_id\":1,\"eventId\":\"b\",\"order\":{\"id\":2}}")};
@@ -72,9 +68,3 @@ static void ids_are_suggested_first_and_categories_never(void **state)
     assert_null(lists[2]);
     text_pool_fini(&pool);
 }
-
-TEST_MAIN(markers,
-          TEST(every_marker_is_found_between_other_digits),
-          TEST(a_marker_with_one_wrong_digit_is_none),
-          TEST(a_place_keeps_the_form_of_its_value),
-          TEST(ids_are_suggested_first_and_categories_never))

@@ -20,9 +20,8 @@ static const char *filled(struct text_pool *pool, const char *sample, nanos time
     return text_copy(pool, sample_times_fill(pool, &times, text, time));
 }
 
-static void each_place_gets_the_time_in_its_own_format(void **state)
+UNIT_TEST(each_place_gets_the_time_in_its_own_format)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"\"{time}\"", "\"2028-02-29T00:00:05.007Z\""},
         {"{time:s},{time:ns},{time:ms},{time:us}",
@@ -39,9 +38,8 @@ static void each_place_gets_the_time_in_its_own_format(void **state)
     text_pool_fini(&pool);
 }
 
-static void a_format_that_is_unknown_or_too_short_is_refused_at_its_place(void **state)
+UNIT_TEST(a_format_that_is_unknown_or_too_short_is_refused_at_its_place)
 {
-    (void)state;
     static const char *const places[] = {
         "{time:millis}", "{time:HH}", "{time:yyyy-MM-dd'T}", "{time:--------}"};
     struct text_pool pool = {0};
@@ -56,9 +54,8 @@ static void a_format_that_is_unknown_or_too_short_is_refused_at_its_place(void *
 }
 
 /* Texts are drawn from the pieces of places, and any that is accepted must come back unchanged. */
-static void marking_and_showing_give_any_text_back(void **state)
+UNIT_TEST(marking_and_showing_give_any_text_back)
 {
-    (void)state;
     static const char *const pieces[] = {
         "{time", ":", "}", "ms", "sql", "yyyy-MM-dd", "'", " ", "\"", "{time}", "{time:s}", "x"};
     uint32_t marked = 0;
@@ -82,9 +79,8 @@ static void marking_and_showing_give_any_text_back(void **state)
     assert_true(marked > 1000);
 }
 
-static void a_time_that_stands_still_is_found_with_its_place(void **state)
+UNIT_TEST(a_time_that_stands_still_is_found_with_its_place)
 {
-    (void)state;
     static const char *const cases[][3] = {
         {"{\"at\":1700000000000}", "1700000000000", "{time:ms}"},
         {"a,1700000000", "1700000000", "{time:s}"},
@@ -99,9 +95,3 @@ static void a_time_that_stands_still_is_found_with_its_place(void **state)
     }
     text_pool_fini(&pool);
 }
-
-TEST_MAIN(sample_times,
-          TEST(each_place_gets_the_time_in_its_own_format),
-          TEST(a_format_that_is_unknown_or_too_short_is_refused_at_its_place),
-          TEST(marking_and_showing_give_any_text_back),
-          TEST(a_time_that_stands_still_is_found_with_its_place))

@@ -40,9 +40,8 @@ static const char *value_of(struct fixture *fixture, const struct pick *recipe, 
                           &values[settings_find(&fixture->settings, path)]);
 }
 
-static void misspelt_and_unnamed_rules_do_not_load(void **state)
+UNIT_TEST(misspelt_and_unnamed_rules_do_not_load)
 {
-    (void)state;
     static const struct {
         struct wiring_rule rule;
         const char *error;
@@ -76,9 +75,8 @@ static void misspelt_and_unnamed_rules_do_not_load(void **state)
     }
 }
 
-static void names_follow_the_users_and_a_siblings_option_does_nothing(void **state)
+UNIT_TEST(names_follow_the_users_and_a_siblings_option_does_nothing)
 {
-    (void)state;
     struct fixture fixture;
     load(&fixture,
          "table=a/b/c",
@@ -105,9 +103,8 @@ static const struct wiring_rule calm[] = {
     {0},
 };
 
-static void a_lifted_condition_keeps_its_oracles_and_shrinks_back(void **state)
+UNIT_TEST(a_lifted_condition_keeps_its_oracles_and_shrinks_back)
 {
-    (void)state;
     struct fixture fixture;
     size_t count = 0;
     load(&fixture, NULL, calm);
@@ -122,9 +119,8 @@ static void a_lifted_condition_keeps_its_oracles_and_shrinks_back(void **state)
     text_pool_fini(&fixture.texts);
 }
 
-static void a_pin_waives_a_common_rule_and_leaves_out_a_rare_one(void **state)
+UNIT_TEST(a_pin_waives_a_common_rule_and_leaves_out_a_rare_one)
 {
-    (void)state;
     struct fixture fixture;
     load(&fixture, "engine.zombies=true", calm);
     assert_string_equal(conditions_weigh_pins(&fixture.rules), "");
@@ -140,9 +136,3 @@ static void a_pin_waives_a_common_rule_and_leaves_out_a_rare_one(void **state)
     }
     text_pool_fini(&fixture.texts);
 }
-
-TEST_MAIN(ruleset,
-          TEST(misspelt_and_unnamed_rules_do_not_load),
-          TEST(names_follow_the_users_and_a_siblings_option_does_nothing),
-          TEST(a_lifted_condition_keeps_its_oracles_and_shrinks_back),
-          TEST(a_pin_waives_a_common_rule_and_leaves_out_a_rare_one))

@@ -25,9 +25,8 @@ static size_t judge_file(struct text_pool *texts, const char *path, struct repor
 }
 
 /* PD-10: verdict, ratios and deciding rule, to the printed digit. */
-static void every_published_data_set_has_its_verdict(void **state)
+UNIT_TEST(every_published_data_set_has_its_verdict)
 {
-    (void)state;
     static const char *const names[] = {"F1",
                                         "F2",
                                         "F3",
@@ -54,9 +53,8 @@ static void every_published_data_set_has_its_verdict(void **state)
 }
 
 /* PD-1 to PD-9 and PD-12. */
-static void every_boundary_is_on_its_side(void **state)
+UNIT_TEST(every_boundary_is_on_its_side)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct report_gate_case *cases = NULL;
     assert_in_range(judge_file(&texts, BOUNDARIES, &cases), 30, 60);
@@ -87,9 +85,8 @@ static const char *judge_changed(struct text_pool *texts, const char *old, const
 }
 
 /* Goal: nothing of it is a check that cannot fail. Method: change one thing at a time. */
-static void whatever_is_changed_shows(void **state)
+UNIT_TEST(whatever_is_changed_shows)
 {
-    (void)state;
     static const struct {
         const char *old;
         const char *new;
@@ -114,9 +111,8 @@ static void whatever_is_changed_shows(void **state)
 }
 
 /* PD-14, of what is present: staged tasks keep up with unnamed ones. */
-static void a_simulated_case_is_run_and_judged(void **state)
+UNIT_TEST(a_simulated_case_is_run_and_judged)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct report_gate_case record;
     assert_int_equal(cases_judge(&texts, "pd-14-1s", 2, &record), STATUS_OK);
@@ -126,9 +122,8 @@ static void a_simulated_case_is_run_and_judged(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_case_is_found_by_its_name(void **state)
+UNIT_TEST(a_case_is_found_by_its_name)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct report_gate_case record;
     assert_int_equal(cases_judge(&texts, "pd-6-capacity", 1, &record), STATUS_OK);
@@ -138,10 +133,3 @@ static void a_case_is_found_by_its_name(void **state)
     assert_int_equal(cases_judge(&texts, "F12", 1, &record), STATUS_USAGE);
     text_pool_fini(&texts);
 }
-
-TEST_MAIN(cases,
-          TEST(every_published_data_set_has_its_verdict),
-          TEST(every_boundary_is_on_its_side),
-          TEST(whatever_is_changed_shows),
-          TEST(a_simulated_case_is_run_and_judged),
-          TEST(a_case_is_found_by_its_name))

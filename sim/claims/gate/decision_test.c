@@ -69,18 +69,16 @@ static void assert_ratios(uint64_t throughput,
 }
 
 /* PD-2: one unit is a thousandth of a record per second, or a nanosecond. */
-static void general_ends_at_seventy_percent_and_twice_the_latency(void **state)
+UNIT_TEST(general_ends_at_seventy_percent_and_twice_the_latency)
 {
-    (void)state;
     assert_ratios(700000, MS(200), DECISION_GENERAL, DECISION_BY_GENERAL);
     assert_ratios(699999, MS(200), DECISION_CONSTRAINED, DECISION_BY_CONSTRAINED);
     assert_ratios(700000, MS(200) + 1, DECISION_CONSTRAINED, DECISION_BY_CONSTRAINED);
 }
 
 /* PD-3. */
-static void constrained_ends_at_a_quarter_and_four_times_the_latency(void **state)
+UNIT_TEST(constrained_ends_at_a_quarter_and_four_times_the_latency)
 {
-    (void)state;
     assert_ratios(250000, MS(400), DECISION_CONSTRAINED, DECISION_BY_CONSTRAINED);
     assert_ratios(249999, MS(400), DECISION_DECLINE, DECISION_BY_THROUGHPUT);
     assert_ratios(250000, MS(400) + 1, DECISION_DECLINE, DECISION_BY_LATENCY);
@@ -89,9 +87,8 @@ static void constrained_ends_at_a_quarter_and_four_times_the_latency(void **stat
 
 /* Goal: means are compared, whatever the repetitions are one by one, and the two counts may differ.
  * Method: 68, 70 and 72 percent against a baseline of which only the mean is known. */
-static void ratios_are_of_means(void **state)
+UNIT_TEST(ratios_are_of_means)
 {
-    (void)state;
     struct decision_input input = good_cell();
     struct decision_arm *arm = &input.arms[DECISION_CANDIDATE];
     arm->runs[0].throughput = 680000;
@@ -107,9 +104,8 @@ static void ratios_are_of_means(void **state)
 }
 
 /* PD-1: before everything else, however fast and however broken the rest is. */
-static void an_effect_that_a_replay_doubles_is_rejected_first(void **state)
+UNIT_TEST(an_effect_that_a_replay_doubles_is_rejected_first)
 {
-    (void)state;
     struct decision_input input = good_cell();
     set_arm(&input.arms[DECISION_CANDIDATE], 100000000, 1);
     input.arms[DECISION_REPLAY].doubled_effects = 1;
@@ -121,18 +117,16 @@ static void an_effect_that_a_replay_doubles_is_rejected_first(void **state)
 }
 
 /* Goal: an unprotected path may double what it likes: that is why it is replaced. */
-static void effects_doubled_by_the_baseline_do_not_reject(void **state)
+UNIT_TEST(effects_doubled_by_the_baseline_do_not_reject)
 {
-    (void)state;
     struct decision_input input = good_cell();
     input.arms[DECISION_BASELINE].doubled_effects = 1;
     assert_decided(&input, DECISION_GENERAL, DECISION_BY_GENERAL);
 }
 
 /* PD-4, in each of the three arms: 950 to 1050 around 1000 is 10 percent. */
-static void variation_of_ten_percent_passes_and_more_does_not(void **state)
+UNIT_TEST(variation_of_ten_percent_passes_and_more_does_not)
 {
-    (void)state;
     static const enum decision_side sides[] = {
         DECISION_BASELINE, DECISION_CANDIDATE, DECISION_REPLAY};
     for (size_t i = 0; i < ARRAY_COUNT(sides); i++) {
@@ -150,9 +144,8 @@ static void variation_of_ten_percent_passes_and_more_does_not(void **state)
 
 /* Goal: the spread is taken over all repetitions, wherever they stand, and against their mean, not
  * their largest: 905 to 1000 is below 10 percent of the largest, and above 10 of the mean. */
-static void variation_is_over_all_repetitions_and_of_their_mean(void **state)
+UNIT_TEST(variation_is_over_all_repetitions_and_of_their_mean)
 {
-    (void)state;
     struct decision_input input = good_cell();
     struct decision_run *runs = input.arms[DECISION_CANDIDATE].runs;
     runs[0].throughput = 905000;
@@ -166,9 +159,8 @@ static void variation_is_over_all_repetitions_and_of_their_mean(void **state)
 }
 
 /* PD-5. */
-static void evidence_that_is_not_complete_decides_nothing(void **state)
+UNIT_TEST(evidence_that_is_not_complete_decides_nothing)
 {
-    (void)state;
     struct decision_input input = good_cell();
     input.arms[DECISION_CANDIDATE].warmed_up = false;
     assert_decided(&input, DECISION_INCONCLUSIVE, DECISION_BY_WARM_UP);
@@ -184,9 +176,8 @@ static void evidence_that_is_not_complete_decides_nothing(void **state)
     assert_decided(&input, DECISION_INCONCLUSIVE, DECISION_BY_ERRORS);
 }
 
-static void an_arm_that_is_missing_decides_nothing_where_it_is_wanted(void **state)
+UNIT_TEST(an_arm_that_is_missing_decides_nothing_where_it_is_wanted)
 {
-    (void)state;
     struct decision_input input = good_cell();
     memset(&input.arms[DECISION_CONTROL], 0, sizeof(input.arms[0]));
     assert_decided(&input, DECISION_INCONCLUSIVE, DECISION_BY_MISSING_ARM);
@@ -201,9 +192,8 @@ static void an_arm_that_is_missing_decides_nothing_where_it_is_wanted(void **sta
 }
 
 /* PD-6: each thing by itself. */
-static void arms_that_differ_are_not_compared(void **state)
+UNIT_TEST(arms_that_differ_are_not_compared)
 {
-    (void)state;
     for (uint32_t what = 0; what < 6; what++) {
         struct decision_input input = good_cell();
         struct decision_shape *shape = &input.arms[DECISION_CANDIDATE].shape;
@@ -218,9 +208,8 @@ static void arms_that_differ_are_not_compared(void **state)
 }
 
 /* The control alone has a concurrency of its own, and nothing else of its own. */
-static void the_control_differs_in_concurrency_alone(void **state)
+UNIT_TEST(the_control_differs_in_concurrency_alone)
 {
-    (void)state;
     struct decision_input input = good_cell();
     input.arms[DECISION_CONTROL].shape.payload_bytes++;
     assert_decided(&input, DECISION_REFUSED, DECISION_BY_SHAPE);
@@ -229,9 +218,8 @@ static void the_control_differs_in_concurrency_alone(void **state)
     assert_decided(&input, DECISION_REFUSED, DECISION_BY_SHAPE);
 }
 
-static void one_run_that_was_not_observed_leaves_no_verdict(void **state)
+UNIT_TEST(one_run_that_was_not_observed_leaves_no_verdict)
 {
-    (void)state;
     static const enum decision_standing others[] = {
         DECISION_UNMEASURED, DECISION_CENSORED, DECISION_FAILED, DECISION_INVALID};
     for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
@@ -243,9 +231,8 @@ static void one_run_that_was_not_observed_leaves_no_verdict(void **state)
 }
 
 /* PD-7: one request at a time must be seen to be slower. */
-static void a_control_of_a_quarter_shows_an_insensitive_instrument(void **state)
+UNIT_TEST(a_control_of_a_quarter_shows_an_insensitive_instrument)
 {
-    (void)state;
     struct decision_input input = good_cell();
     set_arm(&input.arms[DECISION_CONTROL], 250000, MS(10));
     assert_decided(&input, DECISION_INCONCLUSIVE, DECISION_BY_CONTROL);
@@ -257,9 +244,8 @@ static void a_control_of_a_quarter_shows_an_insensitive_instrument(void **state)
 }
 
 /* PD-8: F1 and F7 are void, F5 and F6 declined. */
-static void uneven_keys_void_a_pass_and_no_decline(void **state)
+UNIT_TEST(uneven_keys_void_a_pass_and_no_decline)
 {
-    (void)state;
     struct decision_input input = good_cell();
     input.keys_most++;
     assert_decided(&input, DECISION_INCONCLUSIVE, DECISION_BY_KEYS);
@@ -276,9 +262,8 @@ static void uneven_keys_void_a_pass_and_no_decline(void **state)
 }
 
 /* PD-9. */
-static void a_limiter_that_held_the_load_back_decides_nothing(void **state)
+UNIT_TEST(a_limiter_that_held_the_load_back_decides_nothing)
 {
-    (void)state;
     struct decision_input input = good_cell();
     input.arms[DECISION_BASELINE].pacing_waits = 1;
     assert_decided(&input, DECISION_INCONCLUSIVE, DECISION_BY_LIMITER);
@@ -286,9 +271,8 @@ static void a_limiter_that_held_the_load_back_decides_nothing(void **state)
 }
 
 /* PD-11: the ratio is printed and not applied, and what it would have said is kept. */
-static void an_exemption_lets_throughput_alone_decide(void **state)
+UNIT_TEST(an_exemption_lets_throughput_alone_decide)
 {
-    (void)state;
     struct decision_input input = good_cell();
     input.latency_exempt = true;
     set_arm(&input.arms[DECISION_CANDIDATE], 700000, SECONDS(60));
@@ -303,9 +287,8 @@ static void an_exemption_lets_throughput_alone_decide(void **state)
 
 /* Goal: 13.1, never reorder. Method: a cell in which everything is wrong; each rule is taken away in
  * turn, and the next one decides. */
-static void rules_decide_in_their_order(void **state)
+UNIT_TEST(rules_decide_in_their_order)
 {
-    (void)state;
     struct decision_input input = good_cell();
     struct decision_arm *candidate = &input.arms[DECISION_CANDIDATE];
     struct decision_arm *control = &input.arms[DECISION_CONTROL];
@@ -349,9 +332,8 @@ static void rules_decide_in_their_order(void **state)
     assert_decided(&input, DECISION_GENERAL, DECISION_BY_GENERAL);
 }
 
-static void a_verdict_stands_only_under_other_costs_as_well(void **state)
+UNIT_TEST(a_verdict_stands_only_under_other_costs_as_well)
 {
-    (void)state;
     struct decision decision = {.verdict = DECISION_GENERAL, .rule = DECISION_BY_GENERAL};
     struct decision others[] = {{.verdict = DECISION_GENERAL}, {.verdict = DECISION_GENERAL}};
     assert_true(decision_confirm(&decision, others, 2));
@@ -363,9 +345,8 @@ static void a_verdict_stands_only_under_other_costs_as_well(void **state)
 }
 
 /* PD-12. */
-static void a_connector_is_judged_only_behind_its_primitive(void **state)
+UNIT_TEST(a_connector_is_judged_only_behind_its_primitive)
 {
-    (void)state;
     for (uint32_t verdict = 0; verdict < DECISION_VERDICT_COUNT; verdict++) {
         struct decision_input input = good_cell();
         const bool passes = verdict == DECISION_GENERAL || verdict == DECISION_CONSTRAINED;
@@ -378,9 +359,8 @@ static void a_connector_is_judged_only_behind_its_primitive(void **state)
     }
 }
 
-static void ratios_are_exact_and_round_half_up(void **state)
+UNIT_TEST(ratios_are_exact_and_round_half_up)
 {
-    (void)state;
     const struct decision_ratio third = {1, 3};
     assert_int_equal(decision_round(third, 3), 333);
     assert_int_equal(decision_round((struct decision_ratio){2, 3}, 3), 667);
@@ -396,34 +376,10 @@ static void ratios_are_exact_and_round_half_up(void **state)
     assert_false(decision_at_most((struct decision_ratio){0, 0}, 1, 1));
 }
 
-static void figures_beyond_exact_arithmetic_are_refused(void **state)
+UNIT_TEST(figures_beyond_exact_arithmetic_are_refused)
 {
-    (void)state;
     struct decision_input input = good_cell();
     struct decision decision;
     input.arms[DECISION_BASELINE].runs[0].latency = DECISION_FIGURE_MAX + 1;
     expect_check_failure(decision_make(&input, &decision));
 }
-
-TEST_MAIN(decision,
-          TEST(general_ends_at_seventy_percent_and_twice_the_latency),
-          TEST(constrained_ends_at_a_quarter_and_four_times_the_latency),
-          TEST(ratios_are_of_means),
-          TEST(an_effect_that_a_replay_doubles_is_rejected_first),
-          TEST(effects_doubled_by_the_baseline_do_not_reject),
-          TEST(variation_of_ten_percent_passes_and_more_does_not),
-          TEST(variation_is_over_all_repetitions_and_of_their_mean),
-          TEST(evidence_that_is_not_complete_decides_nothing),
-          TEST(an_arm_that_is_missing_decides_nothing_where_it_is_wanted),
-          TEST(arms_that_differ_are_not_compared),
-          TEST(the_control_differs_in_concurrency_alone),
-          TEST(one_run_that_was_not_observed_leaves_no_verdict),
-          TEST(a_control_of_a_quarter_shows_an_insensitive_instrument),
-          TEST(uneven_keys_void_a_pass_and_no_decline),
-          TEST(a_limiter_that_held_the_load_back_decides_nothing),
-          TEST(an_exemption_lets_throughput_alone_decide),
-          TEST(rules_decide_in_their_order),
-          TEST(a_verdict_stands_only_under_other_costs_as_well),
-          TEST(a_connector_is_judged_only_behind_its_primitive),
-          TEST(ratios_are_exact_and_round_half_up),
-          TEST(figures_beyond_exact_arithmetic_are_refused))

@@ -67,7 +67,7 @@ static void assert_standing(const struct observation *observed,
 }
 
 /* Goal: an eager arm that is not loaded takes a leg and the service's time, for each record. */
-static void an_eager_arm_takes_a_leg_and_the_service(void **state)
+UNIT_TEST_WITH(an_eager_arm_takes_a_leg_and_the_service, open_bench, close_bench)
 {
     const struct observation observed = observe_arm(
         *state, "tasks-unnamed", CELL_LOAD, (struct cell_shape){64, 0, 1, 1, SECONDS(1)});
@@ -83,7 +83,9 @@ static void an_eager_arm_takes_a_leg_and_the_service(void **state)
 
 /* Goal: a staged arm waits for its checkpoint: from nothing to an interval, and then for its place in the
  * commit (TM-1). */
-static void a_staged_arm_waits_for_its_checkpoint_and_then_for_its_place(void **state)
+UNIT_TEST_WITH(a_staged_arm_waits_for_its_checkpoint_and_then_for_its_place,
+               open_bench,
+               close_bench)
 {
     const struct observation observed = observe_arm(
         *state, "tasks-staged", CELL_LOAD, (struct cell_shape){64, 0, 1, 1, SECONDS(1)});
@@ -97,7 +99,7 @@ static void a_staged_arm_waits_for_its_checkpoint_and_then_for_its_place(void **
 }
 
 /* Goal: as much as the service takes: 16 at a time, of 12 ms each. */
-static void a_primitive_takes_as_much_as_the_service(void **state)
+UNIT_TEST_WITH(a_primitive_takes_as_much_as_the_service, open_bench, close_bench)
 {
     const struct observation observed = observe_arm(
         *state, "tasks-unnamed", CELL_PRIMITIVE, (struct cell_shape){64, 0, 1, 16, SECONDS(1)});
@@ -106,7 +108,7 @@ static void a_primitive_takes_as_much_as_the_service(void **state)
 }
 
 /* Goal: a submission that is made twice takes effect once, where it is named, and is no error. */
-static void a_named_submission_made_twice_takes_effect_once(void **state)
+UNIT_TEST_WITH(a_named_submission_made_twice_takes_effect_once, open_bench, close_bench)
 {
     struct bench *bench = *state;
     const struct cell_shape shape = {64, 0, 1, 16, SECONDS(1)};
@@ -120,7 +122,7 @@ static void a_named_submission_made_twice_takes_effect_once(void **state)
 
 /* Goal: restores replay a tenth of the window at the least; staged tasks take effect once all the same,
  * and unnamed ones do not. */
-static void restores_replay_a_tenth_and_only_the_unprotected_doubles(void **state)
+UNIT_TEST_WITH(restores_replay_a_tenth_and_only_the_unprotected_doubles, open_bench, close_bench)
 {
     struct bench *bench = *state;
     const struct cell_shape shape = {64, 0, 2, 4, SECONDS(1)};
@@ -135,7 +137,7 @@ static void restores_replay_a_tenth_and_only_the_unprotected_doubles(void **stat
 }
 
 /* Goal: what a staged arm cannot hold fails the run, with the cause of 13.8's split. */
-static void an_interval_that_overflows_is_a_failure_by_capacity(void **state)
+UNIT_TEST_WITH(an_interval_that_overflows_is_a_failure_by_capacity, open_bench, close_bench)
 {
     struct bench *bench = *state;
     const struct observation observed = observe_arm(
@@ -144,7 +146,7 @@ static void an_interval_that_overflows_is_a_failure_by_capacity(void **state)
     assert_true(observed.cause[0] != '\0');
 }
 
-static void too_few_checkpoints_are_no_measurement(void **state)
+UNIT_TEST_WITH(too_few_checkpoints_are_no_measurement, open_bench, close_bench)
 {
     struct bench *bench = *state;
     bench->plan.checkpoints_least = 1000;
@@ -154,7 +156,7 @@ static void too_few_checkpoints_are_no_measurement(void **state)
     assert_non_null(strstr(observed.cause, "wanted: 1000"));
 }
 
-static void a_scenario_that_cannot_be_made_is_told(void **state)
+UNIT_TEST_WITH(a_scenario_that_cannot_be_made_is_told, open_bench, close_bench)
 {
     struct bench *bench = *state;
     bench->plan.arms[0].concurrency_option = "no_such_option";
@@ -163,15 +165,3 @@ static void a_scenario_that_cannot_be_made_is_told(void **state)
     assert_int_equal(observed.standing, DECISION_INVALID);
     assert_non_null(strstr(observed.cause, "no_such_option"));
 }
-
-#define BENCH_TEST(function) cmocka_unit_test_setup_teardown(function, open_bench, close_bench)
-
-TEST_MAIN(observe,
-          BENCH_TEST(an_eager_arm_takes_a_leg_and_the_service),
-          BENCH_TEST(a_staged_arm_waits_for_its_checkpoint_and_then_for_its_place),
-          BENCH_TEST(a_primitive_takes_as_much_as_the_service),
-          BENCH_TEST(a_named_submission_made_twice_takes_effect_once),
-          BENCH_TEST(restores_replay_a_tenth_and_only_the_unprotected_doubles),
-          BENCH_TEST(an_interval_that_overflows_is_a_failure_by_capacity),
-          BENCH_TEST(too_few_checkpoints_are_no_measurement),
-          BENCH_TEST(a_scenario_that_cannot_be_made_is_told))

@@ -7,9 +7,8 @@
 
 #include <string.h>
 
-static void a_header_is_read(void **state)
+UNIT_TEST(a_header_is_read)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct mutant mutant = {.path = "p", .target = "cloudtasks"};
     struct mutant_alsos alsos;
@@ -35,9 +34,8 @@ static void a_header_is_read(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_unit_test_takes_the_place_of_scenario_and_oracle(void **state)
+UNIT_TEST(a_unit_test_takes_the_place_of_scenario_and_oracle)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct mutant mutant = {.path = "p", .target = "oracles"};
     struct mutant_alsos alsos;
@@ -52,9 +50,8 @@ static void a_unit_test_takes_the_place_of_scenario_and_oracle(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_header_says_which_public_bug_it_retells(void **state)
+UNIT_TEST(a_header_says_which_public_bug_it_retells)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct mutant mutant = {.path = "p", .target = "museum"};
     struct mutant_alsos alsos;
@@ -68,9 +65,8 @@ static void a_header_says_which_public_bug_it_retells(void **state)
     text_pool_fini(&texts);
 }
 
-static void what_a_header_lacks_is_named(void **state)
+UNIT_TEST(what_a_header_lacks_is_named)
 {
-    (void)state;
     static const struct {
         const char *patch;
         const char *named;
@@ -110,9 +106,3 @@ static void what_a_header_lacks_is_named(void **state)
         text_pool_fini(&texts);
     }
 }
-
-TEST_MAIN(mutants,
-          TEST(a_header_is_read),
-          TEST(a_unit_test_takes_the_place_of_scenario_and_oracle),
-          TEST(a_header_says_which_public_bug_it_retells),
-          TEST(what_a_header_lacks_is_named))

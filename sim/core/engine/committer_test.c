@@ -32,9 +32,8 @@ static uint32_t checkpoint_of(enum journal_kind kind, uint32_t n)
 }
 
 /* Goal: C1. Method: no commit has run when checkpoint 1 is stored, and it holds all that came. */
-static void a_snapshot_holds_the_collection_before_its_commit(void **state)
+UNIT_TEST(a_snapshot_holds_the_collection_before_its_commit)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 30, 1);
     run_to_the_end();
     const struct stored_checkpoint *first = store_get(toy.runner.store, 1);
@@ -48,9 +47,8 @@ static void a_snapshot_holds_the_collection_before_its_commit(void **state)
 
 /* Goal: C1. Method: the second snapshot, taken while the first commit still runs, still holds the
  * requests of the first. */
-static void progress_of_a_commit_is_never_stored(void **state)
+UNIT_TEST(progress_of_a_commit_is_never_stored)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 30, 1);
     toy_pin(&toy, (struct toy_pin){.site = toy_site(ENGINE_SITE_NOTICE), .value = 1});
     run_to_the_end();
@@ -62,9 +60,8 @@ static void progress_of_a_commit_is_never_stored(void **state)
 }
 
 /* Goal: C2, C9, two checkpoints before one notice. Method: the notice of 1 is lost. */
-static void one_notice_commits_all_older_checkpoints_ascending(void **state)
+UNIT_TEST(one_notice_commits_all_older_checkpoints_ascending)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 30, 1);
     toy_pin(&toy, (struct toy_pin){.site = toy_site(ENGINE_SITE_NOTICE), .value = 1});
     run_to_the_end();
@@ -81,9 +78,8 @@ static void one_notice_commits_all_older_checkpoints_ascending(void **state)
 
 /* Goal: FW1, on a task thread a notice goes ahead of input, and so does what it lets commit. Method:
  * a slow writer, so that records wait whenever a notice comes. */
-static void what_a_notice_lets_commit_is_committed_before_the_next_record(void **state)
+UNIT_TEST(what_a_notice_lets_commit_is_committed_before_the_next_record)
 {
-    (void)state;
     uint32_t met = 0;
     toy_init(&toy, TOY_STAGED, 60, 1);
     toy.behaviour.busy_for = MS(20);
@@ -103,9 +99,8 @@ static void what_a_notice_lets_commit_is_committed_before_the_next_record(void *
 }
 
 /* Goal: C9: a late notice, and one that comes behind the next. */
-static void late_notices_lose_and_repeat_nothing(void **state)
+UNIT_TEST(late_notices_lose_and_repeat_nothing)
 {
-    (void)state;
     for (uint32_t value = 2; value <= 3; value++) {
         toy_init(&toy, TOY_STAGED, 30, 1);
         struct toy_pin *pin =
@@ -117,9 +112,8 @@ static void late_notices_lose_and_repeat_nothing(void **state)
 }
 
 /* Goal: C3. Method: checkpoint 1 is aborted once all its parts are there. */
-static void committables_of_an_aborted_checkpoint_are_committed_with_the_next(void **state)
+UNIT_TEST(committables_of_an_aborted_checkpoint_are_committed_with_the_next)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 30, 1);
     toy_pin(&toy, (struct toy_pin){.site = toy_site(ENGINE_SITE_CHECKPOINT), .value = 1});
     run_to_the_end();
@@ -134,9 +128,8 @@ static void committables_of_an_aborted_checkpoint_are_committed_with_the_next(vo
 }
 
 /* Goal: C4, FW3 when chained. Method: crash after completion, before the notice. */
-static void restored_collections_are_committed_before_any_input(void **state)
+UNIT_TEST(restored_collections_are_committed_before_any_input)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 30, 1);
     toy.config.job.downtime[DOWNTIME_SHORT] = MS(1);
     toy_pin(&toy,
@@ -157,9 +150,8 @@ static void restored_collections_are_committed_before_any_input(void **state)
 }
 
 /* Goal: FW3: with a committer on a thread of its own, either side may open first. */
-static void a_separate_committer_opens_before_or_after_the_writer(void **state)
+UNIT_TEST(a_separate_committer_opens_before_or_after_the_writer)
 {
-    (void)state;
     for (uint32_t value = 0; value <= 1; value++) {
         toy_init(&toy, TOY_STAGED, 30, 1);
         toy.config.job.chained = false;
@@ -175,9 +167,8 @@ static void a_separate_committer_opens_before_or_after_the_writer(void **state)
 }
 
 /* Goal: C5. Method: the input ends between barriers 2 and 3. */
-static void end_of_input_is_staged_under_the_last_barrier_and_one(void **state)
+UNIT_TEST(end_of_input_is_staged_under_the_last_barrier_and_one)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 25, 1);
     run_to_the_end();
     uint32_t end = toy_find(&toy, 0, ENTRY(.kind = HOST_INPUT_ENDED));
@@ -188,9 +179,8 @@ static void end_of_input_is_staged_under_the_last_barrier_and_one(void **state)
 }
 
 /* Goal: C5 after a restore. Method: restored from 1, the input ends before another barrier. */
-static void end_of_input_counts_on_from_the_restored_checkpoint(void **state)
+UNIT_TEST(end_of_input_counts_on_from_the_restored_checkpoint)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 15, 1);
     toy.config.job.downtime[DOWNTIME_SHORT] = MS(1);
     toy_pin(&toy,
@@ -204,9 +194,8 @@ static void end_of_input_counts_on_from_the_restored_checkpoint(void **state)
 }
 
 /* Goal: C6. Method: the toy signals nothing; then it signals that it is already there. */
-static void a_request_without_a_signal_counts_as_committed(void **state)
+UNIT_TEST(a_request_without_a_signal_counts_as_committed)
 {
-    (void)state;
     for (uint32_t times = 0; times <= 100; times += 100) {
         toy_init(&toy, TOY_STAGED, 30, 1);
         toy.behaviour.signal = SINK_SIGNAL_ALREADY_COMMITTED;
@@ -217,9 +206,8 @@ static void a_request_without_a_signal_counts_as_committed(void **state)
     }
 }
 
-static void retry_later_is_committed_again(void **state)
+UNIT_TEST(retry_later_is_committed_again)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 5, 1);
     toy.behaviour.signal = SINK_SIGNAL_RETRY_LATER;
     toy.behaviour.signal_times = 7;
@@ -234,9 +222,8 @@ static void retry_later_is_committed_again(void **state)
 }
 
 /* Goal: C6: retries + 1 commits, then the job fails and restores. */
-static void retry_later_beyond_the_limit_fails_the_job(void **state)
+UNIT_TEST(retry_later_beyond_the_limit_fails_the_job)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 5, 1);
     toy.config.job.commit_retries = 3;
     toy.behaviour.signal = SINK_SIGNAL_RETRY_LATER;
@@ -250,9 +237,8 @@ static void retry_later_beyond_the_limit_fails_the_job(void **state)
 }
 
 /* Goal: C7. Method: the first commit throws after its effects. */
-static void a_failing_commit_replays_all_requests(void **state)
+UNIT_TEST(a_failing_commit_replays_all_requests)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 9, 1);
     toy.behaviour.commits_fail = 2;
     run_to_the_end();
@@ -264,9 +250,8 @@ static void a_failing_commit_replays_all_requests(void **state)
 }
 
 /* Goal: C10, chained and not. Method: a commit lasts longer than the interval. */
-static void a_barrier_waits_for_a_running_commit(void **state)
+UNIT_TEST(a_barrier_waits_for_a_running_commit)
 {
-    (void)state;
     for (uint32_t chained = 0; chained <= 1; chained++) {
         toy_init(&toy, TOY_STAGED, 40, 1);
         toy.config.job.chained = chained == 1;
@@ -286,9 +271,8 @@ static void a_barrier_waits_for_a_running_commit(void **state)
 }
 
 /* Goal: C4, C14: 2 to 1 and 2 to 3. Method: crash between completion and notice, rescaled. */
-static void rescaling_preserves_the_union_of_collections(void **state)
+UNIT_TEST(rescaling_preserves_the_union_of_collections)
 {
-    (void)state;
     const uint32_t to[] = {1, 3};
     for (uint32_t i = 0; i < ARRAY_COUNT(to); i++) {
         toy_init(&toy, TOY_STAGED, 40, 4);
@@ -317,9 +301,8 @@ static void rescaling_preserves_the_union_of_collections(void **state)
 }
 
 /* Goal: a collection moves whole. Method: each subtask's requests end up with one committer. */
-static void a_collection_moves_whole(void **state)
+UNIT_TEST(a_collection_moves_whole)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 40, 4);
     toy.config.job.subtasks = 3;
     toy.config.job.rescale_to[0] = 2;
@@ -348,9 +331,8 @@ static void a_collection_moves_whole(void **state)
 
 /* Goal: a global committer's snapshot stops at its barrier, though one writer ran ahead. Method:
  * two checkpoints at a time; writer 1 answers the first barrier late. */
-static void a_global_committer_stores_nothing_behind_the_barrier(void **state)
+UNIT_TEST(a_global_committer_stores_nothing_behind_the_barrier)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED_GLOBAL, 60, 2);
     toy.config.job.subtasks = 2;
     toy.config.job.checkpoint_concurrent = 2;
@@ -368,9 +350,8 @@ static void a_global_committer_stores_nothing_behind_the_barrier(void **state)
     require_each_record_once();
 }
 
-static void a_global_committer_gets_everything_of_all_writers(void **state)
+UNIT_TEST(a_global_committer_gets_everything_of_all_writers)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED_GLOBAL, 60, 3);
     toy.config.job.subtasks = 3;
     toy.config.job.sources = 2;
@@ -380,24 +361,3 @@ static void a_global_committer_gets_everything_of_all_writers(void **state)
         toy_count(&toy, ENTRY(.kind = HOST_FINALISED, .lane = lane_make(LANE_COMMITTER, 0))), 60);
     require_each_record_once();
 }
-
-TEST_MAIN(committer,
-          TEST(a_snapshot_holds_the_collection_before_its_commit),
-          TEST(progress_of_a_commit_is_never_stored),
-          TEST(one_notice_commits_all_older_checkpoints_ascending),
-          TEST(what_a_notice_lets_commit_is_committed_before_the_next_record),
-          TEST(late_notices_lose_and_repeat_nothing),
-          TEST(committables_of_an_aborted_checkpoint_are_committed_with_the_next),
-          TEST(restored_collections_are_committed_before_any_input),
-          TEST(a_separate_committer_opens_before_or_after_the_writer),
-          TEST(end_of_input_is_staged_under_the_last_barrier_and_one),
-          TEST(end_of_input_counts_on_from_the_restored_checkpoint),
-          TEST(a_request_without_a_signal_counts_as_committed),
-          TEST(retry_later_is_committed_again),
-          TEST(retry_later_beyond_the_limit_fails_the_job),
-          TEST(a_failing_commit_replays_all_requests),
-          TEST(a_barrier_waits_for_a_running_commit),
-          TEST(rescaling_preserves_the_union_of_collections),
-          TEST(a_collection_moves_whole),
-          TEST(a_global_committer_stores_nothing_behind_the_barrier),
-          TEST(a_global_committer_gets_everything_of_all_writers))

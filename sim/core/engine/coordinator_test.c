@@ -28,9 +28,8 @@ static nanos completed_at(uint32_t checkpoint)
 
 /* Goal: what a completed checkpoint covers is exactly what its writers got before its barrier.
  * Method: several sources and subtasks, order drawn by seeds; no crash. */
-static void barriers_are_aligned_over_all_channels(void **state)
+UNIT_TEST(barriers_are_aligned_over_all_channels)
 {
-    (void)state;
     for (uint64_t seed = 0; seed < 100; seed++) {
         toy_init(&toy, TOY_EAGER, 90, 5);
         toy.config.job.sources = 3;
@@ -60,9 +59,8 @@ static void barriers_are_aligned_over_all_channels(void **state)
 }
 
 /* Goal: what stands behind a barrier waits for it. Method: the writer lags behind both sources. */
-static void a_channel_waits_at_its_barrier(void **state)
+UNIT_TEST(a_channel_waits_at_its_barrier)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 2);
     toy.config.job.sources = 2;
     toy.behaviour.busy_for = MS(30);
@@ -79,9 +77,8 @@ static void a_channel_waits_at_its_barrier(void **state)
 }
 
 /* Goal: back pressure stops and resumes sources, barriers included. Method: room for one record. */
-static void a_channel_of_one_record_blocks_nothing_for_ever(void **state)
+UNIT_TEST(a_channel_of_one_record_blocks_nothing_for_ever)
 {
-    (void)state;
     for (uint32_t sink = TOY_EAGER; sink <= TOY_STAGED_GLOBAL; sink++) {
         for (uint32_t burst = 1; burst <= 3; burst++) {
             toy_init(&toy, (enum toy_sink)sink, 60, 3);
@@ -99,9 +96,8 @@ static void a_channel_of_one_record_blocks_nothing_for_ever(void **state)
     }
 }
 
-static void a_timeout_aborts_and_fails_the_job_beyond_tolerance(void **state)
+UNIT_TEST(a_timeout_aborts_and_fails_the_job_beyond_tolerance)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 30, 1);
     toy.config.job.checkpoint_timeout = MS(300);
     toy.config.job.checkpoint_failures_tolerated = 2;
@@ -118,9 +114,8 @@ static void a_timeout_aborts_and_fails_the_job_beyond_tolerance(void **state)
 }
 
 /* Goal: tolerance is whole again after a restart. */
-static void tolerance_starts_anew_with_each_attempt(void **state)
+UNIT_TEST(tolerance_starts_anew_with_each_attempt)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 30, 1);
     toy.config.job.checkpoint_timeout = MS(300);
     toy.config.job.checkpoint_failures_tolerated = 2;
@@ -133,9 +128,8 @@ static void tolerance_starts_anew_with_each_attempt(void **state)
 }
 
 /* Goal: barriers of timed-out checkpoints do not pile up without bound. */
-static void barriers_behind_a_stuck_writer_are_bounded(void **state)
+UNIT_TEST(barriers_behind_a_stuck_writer_are_bounded)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 2);
     toy.config.job.sources = 2;
     toy.config.job.checkpoint_timeout = MS(50);
@@ -148,9 +142,8 @@ static void barriers_behind_a_stuck_writer_are_bounded(void **state)
     assert_true(toy.runner.store->checkpoint_count < 40);
 }
 
-static void pauses_between_checkpoints_are_kept(void **state)
+UNIT_TEST(pauses_between_checkpoints_are_kept)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy.config.job.checkpoint_interval = MS(50);
     toy.config.job.checkpoint_min_pause = MS(120);
@@ -164,9 +157,8 @@ static void pauses_between_checkpoints_are_kept(void **state)
 
 /* Goal: a duration holds the completion back, and with it what comes next where one checkpoint is
  * allowed at a time. */
-static void a_checkpoint_takes_its_duration(void **state)
+UNIT_TEST(a_checkpoint_takes_its_duration)
 {
-    (void)state;
     for (uint32_t concurrent = 1; concurrent <= 2; concurrent++) {
         toy_init(&toy, TOY_STAGED, 60, 1);
         toy.config.job.checkpoint_interval = MS(50);
@@ -185,9 +177,8 @@ static void a_checkpoint_takes_its_duration(void **state)
 
 /* Goal: records that arrive by themselves are late after an outage and no later than that; those that
  * keep their distance are late for good. Method: the same crash under both. */
-static void late_arrivals_are_emitted_at_once(void **state)
+UNIT_TEST(late_arrivals_are_emitted_at_once)
 {
-    (void)state;
     nanos last[2];
     for (uint32_t pace = JOB_SOURCE_STEADY; pace <= JOB_SOURCE_ARRIVALS; pace++) {
         toy_init(&toy, TOY_EAGER, 100, 1);
@@ -217,9 +208,8 @@ static void late_arrivals_are_emitted_at_once(void **state)
     assert_true(last[JOB_SOURCE_STEADY] > last[JOB_SOURCE_ARRIVALS] + MS(100));
 }
 
-static void one_checkpoint_at_a_time_unless_more_are_allowed(void **state)
+UNIT_TEST(one_checkpoint_at_a_time_unless_more_are_allowed)
 {
-    (void)state;
     for (uint32_t concurrent = 1; concurrent <= 3; concurrent++) {
         toy_init(&toy, TOY_EAGER, 60, 1);
         toy.config.job.checkpoint_concurrent = concurrent;
@@ -244,9 +234,8 @@ static void one_checkpoint_at_a_time_unless_more_are_allowed(void **state)
     }
 }
 
-static void the_newest_checkpoints_are_retained(void **state)
+UNIT_TEST(the_newest_checkpoints_are_retained)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy.config.job.checkpoint_retained = 2;
     toy_run(&toy);
@@ -258,9 +247,8 @@ static void the_newest_checkpoints_are_retained(void **state)
 }
 
 /* Goal: FW3: no checkpoint before the restored commits are through, chained or not. */
-static void no_checkpoint_starts_before_restored_commits_are_through(void **state)
+UNIT_TEST(no_checkpoint_starts_before_restored_commits_are_through)
 {
-    (void)state;
     for (uint32_t chained = 0; chained <= 1; chained++) {
         toy_init(&toy, TOY_STAGED, 30, 1);
         toy.config.job.chained = chained == 1;
@@ -279,9 +267,8 @@ static void no_checkpoint_starts_before_restored_commits_are_through(void **stat
     }
 }
 
-static void bounded_input_ends_once_everywhere(void **state)
+UNIT_TEST(bounded_input_ends_once_everywhere)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 35, 4);
     toy.config.job.sources = 2;
     toy.config.job.subtasks = 3;
@@ -292,9 +279,8 @@ static void bounded_input_ends_once_everywhere(void **state)
     assert_int_equal(toy_effects_most(&toy), 1);
 }
 
-static void unbounded_input_is_done_when_a_checkpoint_covers_it(void **state)
+UNIT_TEST(unbounded_input_is_done_when_a_checkpoint_covers_it)
 {
-    (void)state;
     toy_init(&toy, TOY_STAGED, 35, 4);
     toy.config.job.bounded = false;
     toy_run(&toy);
@@ -306,9 +292,8 @@ static void unbounded_input_is_done_when_a_checkpoint_covers_it(void **state)
     assert_int_equal(toy_effects_least(&toy), 1);
 }
 
-static void a_job_without_checkpoints_ends_when_all_is_answered(void **state)
+UNIT_TEST(a_job_without_checkpoints_ends_when_all_is_answered)
 {
-    (void)state;
     toy_init(&toy, TOY_EAGER, 35, 2);
     toy.config.job.checkpointing = false;
     toy_run(&toy);
@@ -319,9 +304,8 @@ static void a_job_without_checkpoints_ends_when_all_is_answered(void **state)
 
 /* Goal: a job whose barriers take longer than the interval still comes to an end: no checkpoint is
  * begun that nothing is left for. */
-static void barriers_slower_than_the_interval_let_a_job_end(void **state)
+UNIT_TEST(barriers_slower_than_the_interval_let_a_job_end)
 {
-    (void)state;
     for (uint32_t sink = TOY_EAGER; sink <= TOY_STAGED_GLOBAL; sink++) {
         for (uint32_t concurrent = 1; concurrent <= 3; concurrent++) {
             toy_init(&toy, (enum toy_sink)sink, 30, 1);
@@ -340,9 +324,8 @@ static void barriers_slower_than_the_interval_let_a_job_end(void **state)
 }
 
 /* Goal: injected aborts fail the job where the scenario counts them, beyond the tolerance. */
-static void injected_aborts_count_where_they_are_told_to(void **state)
+UNIT_TEST(injected_aborts_count_where_they_are_told_to)
 {
-    (void)state;
     for (uint32_t counts = 0; counts < 2; counts++) {
         toy_init(&toy, TOY_EAGER, 60, 1);
         toy.config.job.checkpoint_aborts_count = counts == 1;
@@ -363,9 +346,8 @@ static void injected_aborts_count_where_they_are_told_to(void **state)
 
 /* Goal: a wall clock jumps at a notice, its own way and no further than one jump; what is staged
  * then has another origin. Method: forward, and back twice. */
-static void a_clock_jumps_while_the_job_runs(void **state)
+UNIT_TEST(a_clock_jumps_while_the_job_runs)
 {
-    (void)state;
     for (uint32_t i = 0; i < 4; i++) {
         const bool own_thread = i >= 2;
         toy_init(&toy, TOY_STAGED, 60, 1);
@@ -397,9 +379,8 @@ static void a_clock_jumps_while_the_job_runs(void **state)
 
 /* Goal: FW1: with a thread of its own, a committer may hear a notice before the input that waits.
  * Method: it is busy with a commit while more committables and the notice arrive. */
-static void mail_may_overtake_the_input_of_a_committer(void **state)
+UNIT_TEST(mail_may_overtake_the_input_of_a_committer)
 {
-    (void)state;
     uint32_t overtaken = 0;
     for (uint64_t seed = 0; seed < 60; seed++) {
         toy_init(&toy, TOY_STAGED_GLOBAL, 60, 2);
@@ -419,24 +400,3 @@ static void mail_may_overtake_the_input_of_a_committer(void **state)
     }
     assert_true(overtaken > 0);
 }
-
-TEST_MAIN(coordinator,
-          TEST(barriers_are_aligned_over_all_channels),
-          TEST(a_channel_waits_at_its_barrier),
-          TEST(a_channel_of_one_record_blocks_nothing_for_ever),
-          TEST(a_timeout_aborts_and_fails_the_job_beyond_tolerance),
-          TEST(tolerance_starts_anew_with_each_attempt),
-          TEST(barriers_behind_a_stuck_writer_are_bounded),
-          TEST(pauses_between_checkpoints_are_kept),
-          TEST(a_checkpoint_takes_its_duration),
-          TEST(late_arrivals_are_emitted_at_once),
-          TEST(one_checkpoint_at_a_time_unless_more_are_allowed),
-          TEST(the_newest_checkpoints_are_retained),
-          TEST(no_checkpoint_starts_before_restored_commits_are_through),
-          TEST(bounded_input_ends_once_everywhere),
-          TEST(unbounded_input_is_done_when_a_checkpoint_covers_it),
-          TEST(barriers_slower_than_the_interval_let_a_job_end),
-          TEST(injected_aborts_count_where_they_are_told_to),
-          TEST(a_clock_jumps_while_the_job_runs),
-          TEST(mail_may_overtake_the_input_of_a_committer),
-          TEST(a_job_without_checkpoints_ends_when_all_is_answered))

@@ -27,9 +27,8 @@ static struct toy *make_toy(enum toy_sink sink, uint32_t records, uint32_t subta
     return toy;
 }
 
-static void committables_staged_after_the_end_of_input_are_lost(void **state)
+UNIT_TEST(committables_staged_after_the_end_of_input_are_lost)
 {
-    (void)state;
     struct toy *toy = make_toy(TOY_STAGED, 15, 1);
     toy->behaviour.ignores_end_of_input = true;
     toy_run(toy);
@@ -39,9 +38,8 @@ static void committables_staged_after_the_end_of_input_are_lost(void **state)
     free(toy);
 }
 
-static void a_flush_after_the_end_of_input_is_data_loss(void **state)
+UNIT_TEST(a_flush_after_the_end_of_input_is_data_loss)
 {
-    (void)state;
     struct toy *toy = make_toy(TOY_EAGER, 15, 1);
     toy->behaviour.sends_at_barriers = true;
     toy_run(toy);
@@ -71,18 +69,16 @@ static struct toy *run_rescaled_from_five_to_two(enum toy_sink sink)
     return toy;
 }
 
-static void rescaling_splits_writer_state_into_consecutive_runs(void **state)
+UNIT_TEST(rescaling_splits_writer_state_into_consecutive_runs)
 {
-    (void)state;
     struct toy *toy = run_rescaled_from_five_to_two(TOY_STATEFUL);
     assert_int_equal(toy->behaviour.piece_origins[0], 0x07);
     assert_int_equal(toy->behaviour.piece_origins[1], 0x18);
     free(toy);
 }
 
-static void rescaling_splits_committer_state_into_consecutive_runs(void **state)
+UNIT_TEST(rescaling_splits_committer_state_into_consecutive_runs)
 {
-    (void)state;
     struct toy *toy = run_rescaled_from_five_to_two(TOY_STAGED);
     for (uint32_t old = 0; old < 5; old++) {
         const lane owner = lane_make(LANE_COMMITTER, old < 3 ? 0 : 1);
@@ -93,9 +89,8 @@ static void rescaling_splits_committer_state_into_consecutive_runs(void **state)
     free(toy);
 }
 
-static void without_checkpoints_the_end_of_input_commits(void **state)
+UNIT_TEST(without_checkpoints_the_end_of_input_commits)
 {
-    (void)state;
     for (uint32_t topology = 0; topology < 3; topology++) {
         struct toy *toy = make_toy(topology == 2 ? TOY_STAGED_GLOBAL : TOY_STAGED, 20, 2);
         toy->config.job.chained = topology == 0;
@@ -122,9 +117,8 @@ static uint32_t stops_after_a_timeout(struct toy *toy)
     return toy_count(toy, ENTRY(.kind = HOST_JOB_STOPPED));
 }
 
-static void a_savepoint_that_times_out_is_no_checkpoint_failure(void **state)
+UNIT_TEST(a_savepoint_that_times_out_is_no_checkpoint_failure)
 {
-    (void)state;
     struct toy *toy = make_toy(TOY_EAGER, 40, 1);
     assert_int_equal(stops_after_a_timeout(toy), 1);
     toy->config.job.savepoint.at = JOB_SAVEPOINT_FIRST;
@@ -132,9 +126,8 @@ static void a_savepoint_that_times_out_is_no_checkpoint_failure(void **state)
     free(toy);
 }
 
-static void an_abort_that_does_not_count_leaves_the_tolerance_intact(void **state)
+UNIT_TEST(an_abort_that_does_not_count_leaves_the_tolerance_intact)
 {
-    (void)state;
     for (uint32_t counts = 0; counts < 2; counts++) {
         struct toy *toy = make_toy(TOY_EAGER, 40, 1);
         toy->config.job.checkpoint_failures_tolerated = 1;
@@ -146,12 +139,3 @@ static void an_abort_that_does_not_count_leaves_the_tolerance_intact(void **stat
         free(toy);
     }
 }
-
-TEST_MAIN(flink_rules,
-          TEST(committables_staged_after_the_end_of_input_are_lost),
-          TEST(a_flush_after_the_end_of_input_is_data_loss),
-          TEST(rescaling_splits_writer_state_into_consecutive_runs),
-          TEST(rescaling_splits_committer_state_into_consecutive_runs),
-          TEST(without_checkpoints_the_end_of_input_commits),
-          TEST(a_savepoint_that_times_out_is_no_checkpoint_failure),
-          TEST(an_abort_that_does_not_count_leaves_the_tolerance_intact))

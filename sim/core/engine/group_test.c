@@ -46,9 +46,8 @@ static void disturb_once(uint32_t outcome)
     assert_int_equal(toy.result.end, RUN_END_COMPLETE);
 }
 
-static void without_faults_each_record_is_read_once(void **state)
+UNIT_TEST(without_faults_each_record_is_read_once)
 {
-    (void)state;
     prepare(false);
     toy_run(&toy);
     assert_int_equal(toy.result.end, RUN_END_COMPLETE);
@@ -67,25 +66,22 @@ static uint32_t revoked_by_a_move(bool is_cooperative)
     return group.revoked - at_start;
 }
 
-static void only_an_eager_rebalance_revokes_partitions_that_stay(void **state)
+UNIT_TEST(only_an_eager_rebalance_revokes_partitions_that_stay)
 {
-    (void)state;
     assert_int_equal(revoked_by_a_move(true), 1);
     assert_int_equal(revoked_by_a_move(false), PARTITIONS);
 }
 
-static void an_expelled_task_loses_its_partitions_and_joins_again(void **state)
+UNIT_TEST(an_expelled_task_loses_its_partitions_and_joins_again)
 {
-    (void)state;
     prepare(true);
     disturb_once(EXPELLED);
     assert_int_equal(group.losses, 1);
     assert_int_equal(toy_count(&toy, (struct journal_entry){.kind = HOST_EXPELLED}), 1);
 }
 
-static void a_task_that_is_unaware_of_its_expulsion_reads_on_and_cannot_commit(void **state)
+UNIT_TEST(a_task_that_is_unaware_of_its_expulsion_reads_on_and_cannot_commit)
 {
-    (void)state;
     prepare(true);
     disturb_once(UNAWARE);
     assert_true(group.fenced > 0);
@@ -97,9 +93,8 @@ static void a_task_that_is_unaware_of_its_expulsion_reads_on_and_cannot_commit(v
 }
 
 /* A partition's next owner starts at its committed offset, so nothing is passed over. */
-static void every_record_is_read_under_all_faults(void **state)
+UNIT_TEST(every_record_is_read_under_all_faults)
 {
-    (void)state;
     for (uint32_t seed = 0; seed < 300; seed++) {
         prepare(seed % 2 == 0);
         toy_allow_all(&toy);
@@ -114,9 +109,8 @@ static void every_record_is_read_under_all_faults(void **state)
     }
 }
 
-static void a_zombie_lives_for_at_most_an_hour(void **state)
+UNIT_TEST(a_zombie_lives_for_at_most_an_hour)
 {
-    (void)state;
     const struct choice_site *site = toy_site(ENGINE_SITE_CRASH);
     uint32_t outcome = 0;
     while (strcmp(site->outcomes[outcome].name, "lost_contact_after_release") != 0) {
@@ -133,9 +127,8 @@ static void a_zombie_lives_for_at_most_an_hour(void **state)
     assert_in_range(toy.result.ended_at, HOURS(1), HOURS(2));
 }
 
-static void a_task_that_never_commits_is_stuck_after_few_calls(void **state)
+UNIT_TEST(a_task_that_never_commits_is_stuck_after_few_calls)
 {
-    (void)state;
     prepare(false);
     group.never_commits = true;
     toy.config.facts.liveness_bound = HOURS(10);
@@ -154,19 +147,8 @@ static uint32_t blamed_for_not_stopping(bool is_held_up)
     return toy_count(&toy, (struct journal_entry){.kind = HOST_CONTRACT});
 }
 
-static void a_task_that_does_not_stop_is_blamed_unless_it_is_held_up(void **state)
+UNIT_TEST(a_task_that_does_not_stop_is_blamed_unless_it_is_held_up)
 {
-    (void)state;
     assert_int_equal(blamed_for_not_stopping(false), 2);
     assert_int_equal(blamed_for_not_stopping(true), 0);
 }
-
-TEST_MAIN(group,
-          TEST(a_task_that_does_not_stop_is_blamed_unless_it_is_held_up),
-          TEST(without_faults_each_record_is_read_once),
-          TEST(only_an_eager_rebalance_revokes_partitions_that_stay),
-          TEST(an_expelled_task_loses_its_partitions_and_joins_again),
-          TEST(a_task_that_is_unaware_of_its_expulsion_reads_on_and_cannot_commit),
-          TEST(every_record_is_read_under_all_faults),
-          TEST(a_zombie_lives_for_at_most_an_hour),
-          TEST(a_task_that_never_commits_is_stuck_after_few_calls))

@@ -62,9 +62,8 @@ static const struct stored_checkpoint *the_savepoint(enum store_kind kind)
 
 /* Goal: C8: a savepoint completes and nobody hears of it; its batch is committed with the next
  * notified checkpoint. Method: chained or not, wherever it may be planned. */
-static void the_batch_of_a_savepoint_waits_for_the_next_notice(void **state)
+UNIT_TEST(the_batch_of_a_savepoint_waits_for_the_next_notice)
 {
-    (void)state;
     for (uint32_t i = 0; i < 8; i++) {
         init(i % 2 == 0 ? TOY_STAGED : TOY_STAGED_GLOBAL,
              (struct job_savepoint){.at = (uint8_t)(JOB_SAVEPOINT_FIRST + i / 2 % 3)});
@@ -86,9 +85,8 @@ static void the_batch_of_a_savepoint_waits_for_the_next_notice(void **state)
 }
 
 /* Goal: no restart restores an ordinary savepoint. Method: all die behind it. */
-static void a_crash_behind_a_savepoint_restores_the_checkpoint_before(void **state)
+UNIT_TEST(a_crash_behind_a_savepoint_restores_the_checkpoint_before)
 {
-    (void)state;
     init(TOY_STAGED, (struct job_savepoint){.at = JOB_SAVEPOINT_FIRST});
     toy_pin(&toy,
             (struct toy_pin){.site = toy_site(ENGINE_SITE_CRASH),
@@ -103,9 +101,8 @@ static void a_crash_behind_a_savepoint_restores_the_checkpoint_before(void **sta
 }
 
 /* Goal: a savepoint is a choice, and none is taken unless it is drawn. */
-static void a_drawn_savepoint_is_taken_where_the_tape_says(void **state)
+UNIT_TEST(a_drawn_savepoint_is_taken_where_the_tape_says)
 {
-    (void)state;
     for (uint32_t nth = 0; nth < 3; nth++) {
         init(TOY_STAGED, (struct job_savepoint){.at = JOB_SAVEPOINT_DRAWN});
         toy_pin(&toy,
@@ -123,9 +120,8 @@ static void a_drawn_savepoint_is_taken_where_the_tape_says(void **state)
 
 /* Goal: a stop-with-savepoint commits what it holds, ends, and goes on from there after its
  * downtime: nothing is lost, and nothing handed over again. */
-static void a_stop_commits_ends_and_is_resumed(void **state)
+UNIT_TEST(a_stop_commits_ends_and_is_resumed)
 {
-    (void)state;
     const enum toy_sink sinks[] = {TOY_EAGER, TOY_STAGED, TOY_STAGED_GLOBAL};
     for (uint32_t i = 0; i < 18; i++) {
         init(sinks[i % 3],
@@ -161,9 +157,8 @@ static void a_stop_commits_ends_and_is_resumed(void **state)
 
 /* Goal: a job that an operator resumes runs under another id, and one that restarts by itself under its own.
  * Method: each form of a stop, and a crash. */
-static void a_resumed_job_has_another_id(void **state)
+UNIT_TEST(a_resumed_job_has_another_id)
 {
-    (void)state;
     for (uint8_t failure = JOB_SAVEPOINT_FINISHES; failure <= JOB_SAVEPOINT_MANUAL_CHECKPOINT;
          failure++) {
         init(TOY_STAGED,
@@ -187,9 +182,8 @@ static void a_resumed_job_has_another_id(void **state)
 
 /* Goal: the savepoint lists what its own stop committed as pending, so that a resume commits it
  * again (4.8 of the sink protocols). */
-static void a_resume_commits_again_what_the_stop_committed(void **state)
+UNIT_TEST(a_resume_commits_again_what_the_stop_committed)
 {
-    (void)state;
     init(TOY_STAGED, (struct job_savepoint){.at = JOB_SAVEPOINT_FIRST, .kind = JOB_SAVEPOINT_STOP});
     run_to_the_end();
     const uint32_t number = the_savepoint(STORE_STOP)->number;
@@ -205,9 +199,8 @@ static void a_resume_commits_again_what_the_stop_committed(void **state)
 
 /* Goal: both forms of 15.5: by itself or by hand, the job goes on from the checkpoint before, and
  * what the stop committed is staged again; an operator who takes the savepoint avoids that. */
-static void a_failed_stop_goes_on_from_what_its_form_says(void **state)
+UNIT_TEST(a_failed_stop_goes_on_from_what_its_form_says)
 {
-    (void)state;
     for (uint32_t pick = PICK_STOP_FAILS_AUTOMATIC; pick <= PICK_STOP_FAILS_MANUAL_CHECKPOINT;
          pick++) {
         for (uint32_t planned = 0; planned < 2; planned++) {
@@ -243,9 +236,8 @@ static void a_failed_stop_goes_on_from_what_its_form_says(void **state)
 }
 
 /* Goal: a crash before the resumed job completes a checkpoint brings the savepoint back. */
-static void a_crash_after_the_resume_restores_the_savepoint_again(void **state)
+UNIT_TEST(a_crash_after_the_resume_restores_the_savepoint_again)
 {
-    (void)state;
     init(TOY_STAGED, (struct job_savepoint){.at = JOB_SAVEPOINT_FIRST, .kind = JOB_SAVEPOINT_STOP});
     toy_pin(&toy,
             (struct toy_pin){.site = toy_site(ENGINE_SITE_CRASH),
@@ -263,9 +255,8 @@ static void a_crash_after_the_resume_restores_the_savepoint_again(void **state)
 }
 
 /* Goal: a stop whose savepoint cannot complete fails the job, and it goes on. */
-static void an_aborted_stop_restarts_the_job(void **state)
+UNIT_TEST(an_aborted_stop_restarts_the_job)
 {
-    (void)state;
     init(TOY_STAGED, (struct job_savepoint){.at = JOB_SAVEPOINT_FIRST, .kind = JOB_SAVEPOINT_STOP});
     toy_pin(&toy, (struct toy_pin){.site = toy_site(ENGINE_SITE_CHECKPOINT), .value = 1, .nth = 1});
     run_to_the_end();
@@ -276,9 +267,8 @@ static void an_aborted_stop_restarts_the_job(void **state)
 }
 
 /* Goal: a crash at any place around a stop loses nothing. */
-static void a_crash_anywhere_around_a_stop_loses_nothing(void **state)
+UNIT_TEST(a_crash_anywhere_around_a_stop_loses_nothing)
 {
-    (void)state;
     for (uint32_t nth = 0; nth < 120; nth++) {
         init(TOY_STAGED,
              (struct job_savepoint){.at = JOB_SAVEPOINT_MIDDLE, .kind = JOB_SAVEPOINT_STOP});
@@ -292,15 +282,3 @@ static void a_crash_anywhere_around_a_stop_loses_nothing(void **state)
         assert_true(toy_effects_most(&toy) <= 3);
     }
 }
-
-TEST_MAIN(savepoint,
-          TEST(the_batch_of_a_savepoint_waits_for_the_next_notice),
-          TEST(a_crash_behind_a_savepoint_restores_the_checkpoint_before),
-          TEST(a_drawn_savepoint_is_taken_where_the_tape_says),
-          TEST(a_stop_commits_ends_and_is_resumed),
-          TEST(a_resumed_job_has_another_id),
-          TEST(a_resume_commits_again_what_the_stop_committed),
-          TEST(a_failed_stop_goes_on_from_what_its_form_says),
-          TEST(a_crash_after_the_resume_restores_the_savepoint_again),
-          TEST(an_aborted_stop_restarts_the_job),
-          TEST(a_crash_anywhere_around_a_stop_loses_nothing))

@@ -49,9 +49,8 @@ static struct stored_checkpoint *complete(struct store *store, const uint64_t *p
 }
 
 /* Goal: numbers are 1, 2, 3 and every version stays readable; more than one growth of the table. */
-static void numbers_are_given_in_order_and_all_versions_stay(void **state)
+UNIT_TEST(numbers_are_given_in_order_and_all_versions_stay)
 {
-    (void)state;
     struct fixture fixture;
     prepare(&fixture, 1);
     for (uint32_t number = 1; number <= 100; number++) {
@@ -67,9 +66,8 @@ static void numbers_are_given_in_order_and_all_versions_stay(void **state)
 }
 
 /* Goal: coverage is per split, and all or nothing at the ends. */
-static void a_checkpoint_covers_what_lies_below_its_positions(void **state)
+UNIT_TEST(a_checkpoint_covers_what_lies_below_its_positions)
 {
-    (void)state;
     struct fixture fixture;
     prepare(&fixture, 3);
     complete(&fixture.store, positions_none, 1);
@@ -86,9 +84,8 @@ static void a_checkpoint_covers_what_lies_below_its_positions(void **state)
     assert_false(store_covers(&fixture.store, 2, 5));
 }
 
-static void a_pending_checkpoint_without_positions_covers_nothing(void **state)
+UNIT_TEST(a_pending_checkpoint_without_positions_covers_nothing)
 {
-    (void)state;
     struct fixture fixture;
     prepare(&fixture, 1);
     store_begin(&fixture.store, 1);
@@ -96,9 +93,8 @@ static void a_pending_checkpoint_without_positions_covers_nothing(void **state)
 }
 
 /* Goal: exactly the newest completed ones are retained, aborted ones do not count. */
-static void the_newest_completed_are_retained(void **state)
+UNIT_TEST(the_newest_completed_are_retained)
 {
-    (void)state;
     struct fixture fixture;
     prepare(&fixture, 2);
     complete(&fixture.store, positions_none, 10);
@@ -120,9 +116,8 @@ static void the_newest_completed_are_retained(void **state)
     assert_true(latest->retained);
 }
 
-static void no_limit_of_retained_means_one(void **state)
+UNIT_TEST(no_limit_of_retained_means_one)
 {
-    (void)state;
     struct fixture fixture;
     prepare(&fixture, 0);
     complete(&fixture.store, positions_none, 1);
@@ -131,9 +126,8 @@ static void no_limit_of_retained_means_one(void **state)
     assert_true(store_get(&fixture.store, 2)->retained);
 }
 
-static void an_aborted_checkpoint_keeps_its_content_and_is_no_latest(void **state)
+UNIT_TEST(an_aborted_checkpoint_keeps_its_content_and_is_no_latest)
 {
-    (void)state;
     struct fixture fixture;
     prepare(&fixture, 1);
     struct stored_checkpoint *checkpoint = store_begin(&fixture.store, 7);
@@ -145,9 +139,8 @@ static void an_aborted_checkpoint_keeps_its_content_and_is_no_latest(void **stat
 }
 
 /* Goal: an end state is final, and completions go in the order of numbers. */
-static void broken_life_cycles_are_checks(void **state)
+UNIT_TEST(broken_life_cycles_are_checks)
 {
-    (void)state;
     struct fixture fixture;
     prepare(&fixture, 1);
     struct stored_checkpoint *subsumed = store_begin(&fixture.store, 1);
@@ -160,9 +153,8 @@ static void broken_life_cycles_are_checks(void **state)
     expect_check_failure(store_abort(&fixture.store, subsumed));
 }
 
-static void positions_are_checked_at_completion(void **state)
+UNIT_TEST(positions_are_checked_at_completion)
 {
-    (void)state;
     struct fixture fixture;
     prepare(&fixture, 1);
     struct stored_checkpoint *checkpoint = store_begin(&fixture.store, 1);
@@ -173,9 +165,8 @@ static void positions_are_checked_at_completion(void **state)
     store_complete(&fixture.store, checkpoint, 1);
 }
 
-static void numbers_and_records_out_of_range_are_checks(void **state)
+UNIT_TEST(numbers_and_records_out_of_range_are_checks)
 {
-    (void)state;
     struct fixture fixture;
     prepare(&fixture, 1);
     complete(&fixture.store, positions_all, 1);
@@ -184,14 +175,3 @@ static void numbers_and_records_out_of_range_are_checks(void **state)
     expect_check_failure(store_covers(&fixture.store, 1, 0));
     expect_check_failure(store_covers(&fixture.store, 1, 6));
 }
-
-TEST_MAIN(store,
-          TEST(numbers_are_given_in_order_and_all_versions_stay),
-          TEST(a_checkpoint_covers_what_lies_below_its_positions),
-          TEST(a_pending_checkpoint_without_positions_covers_nothing),
-          TEST(the_newest_completed_are_retained),
-          TEST(no_limit_of_retained_means_one),
-          TEST(an_aborted_checkpoint_keeps_its_content_and_is_no_latest),
-          TEST(broken_life_cycles_are_checks),
-          TEST(positions_are_checked_at_completion),
-          TEST(numbers_and_records_out_of_range_are_checks))

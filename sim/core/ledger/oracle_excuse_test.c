@@ -28,9 +28,8 @@ static void create_again(struct kit *kit, uint32_t resource)
     kit_deliver(kit, 1, 0, resource);
 }
 
-static void downtime_beyond_the_window_excuses_a_second_creation(void **state)
+UNIT_TEST(downtime_beyond_the_window_excuses_a_second_creation)
 {
-    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(10));
@@ -38,9 +37,8 @@ static void downtime_beyond_the_window_excuses_a_second_creation(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_INCONCLUSIVE);
 }
 
-static void no_excuse_is_granted_by_default(void **state)
+UNIT_TEST(no_excuse_is_granted_by_default)
 {
-    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit.facts.excuses = 0;
@@ -50,9 +48,8 @@ static void no_excuse_is_granted_by_default(void **state)
 }
 
 /* Goal: the window passed, but nobody kept the job down: it was the sink that waited. */
-static void time_that_passes_without_a_fault_excuses_nothing(void **state)
+UNIT_TEST(time_that_passes_without_a_fault_excuses_nothing)
 {
-    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_wait(&kit, SECONDS(20));
@@ -61,9 +58,8 @@ static void time_that_passes_without_a_fault_excuses_nothing(void **state)
 }
 
 /* Goal: the words without the cause: the model says that protection lapsed. */
-static void an_announced_expiry_excuses_nothing(void **state)
+UNIT_TEST(an_announced_expiry_excuses_nothing)
 {
-    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_effect(&kit, WORLD_EXPIRED, 0, 11, 0);
@@ -73,9 +69,8 @@ static void an_announced_expiry_excuses_nothing(void **state)
 }
 
 /* Goal: faults of other kinds are no downtime, however long they say they last. */
-static void a_fault_that_keeps_nothing_down_excuses_nothing(void **state)
+UNIT_TEST(a_fault_that_keeps_nothing_down_excuses_nothing)
 {
-    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_inject(&kit, FAULT_ANSWER_LOST, SECONDS(100));
@@ -85,9 +80,8 @@ static void a_fault_that_keeps_nothing_down_excuses_nothing(void **state)
 }
 
 /* Goal: overlapping faults count once. */
-static void two_faults_at_one_time_are_not_twice_the_downtime(void **state)
+UNIT_TEST(two_faults_at_one_time_are_not_twice_the_downtime)
 {
-    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_inject(&kit, FAULT_PAUSE, SECONDS(6));
@@ -98,9 +92,8 @@ static void two_faults_at_one_time_are_not_twice_the_downtime(void **state)
 }
 
 /* Goal: void after a fault-free bound: the checkpoint had time to complete before the crash. */
-static void a_chance_before_the_downtime_voids_the_excuse(void **state)
+UNIT_TEST(a_chance_before_the_downtime_voids_the_excuse)
 {
-    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_wait(&kit, SECONDS(5));
@@ -110,9 +103,8 @@ static void a_chance_before_the_downtime_voids_the_excuse(void **state)
 }
 
 /* Goal: a released name does not explain another name (m-ct-02). */
-static void another_name_is_not_excused(void **state)
+UNIT_TEST(another_name_is_not_excused)
 {
-    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(10));
@@ -121,9 +113,8 @@ static void another_name_is_not_excused(void **state)
 }
 
 /* Goal: a sink with a deadline of its own should not have sent (m-cs-04). */
-static void a_sink_that_must_stop_gets_no_excuse(void **state)
+UNIT_TEST(a_sink_that_must_stop_gets_no_excuse)
 {
-    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit.facts.staged = true;
@@ -133,9 +124,8 @@ static void a_sink_that_must_stop_gets_no_excuse(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void without_a_fault_free_bound_nothing_is_excused(void **state)
+UNIT_TEST(without_a_fault_free_bound_nothing_is_excused)
 {
-    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit.facts.fault_free_bound = 0;
@@ -145,9 +135,8 @@ static void without_a_fault_free_bound_nothing_is_excused(void **state)
 }
 
 /* Goal: a heal ends the downtime, whatever length was drawn. */
-static void downtime_ends_with_the_heal(void **state)
+UNIT_TEST(downtime_ends_with_the_heal)
 {
-    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_inject(&kit, FAULT_PAUSE, SECONDS(100));
@@ -179,26 +168,23 @@ static void run_late(struct kit *kit, enum fault_kind kind, nanos delay)
     kit_effect(kit, WORLD_CREATED, 1, 13, late);
 }
 
-static void an_effect_beyond_the_bound_is_excused(void **state)
+UNIT_TEST(an_effect_beyond_the_bound_is_excused)
 {
-    (void)state;
     struct kit kit;
     run_late(&kit, FAULT_APPLIED_LATER, SECONDS(8) + 1);
     assert_int_equal(kit_verdict(&kit), VERDICT_INCONCLUSIVE);
 }
 
-static void an_effect_within_the_bound_is_not(void **state)
+UNIT_TEST(an_effect_within_the_bound_is_not)
 {
-    (void)state;
     struct kit kit;
     run_late(&kit, FAULT_APPLIED_LATER, SECONDS(8));
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
 /* Goal: a delay that nothing was injected into is no cause. */
-static void a_delay_of_another_cause_is_not_excused(void **state)
+UNIT_TEST(a_delay_of_another_cause_is_not_excused)
 {
-    (void)state;
     struct kit kit;
     run_late(&kit, FAULT_ANSWER_LOST, SECONDS(9));
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
@@ -223,9 +209,8 @@ static void prepare_stop(struct kit *kit)
     (void)kit_checkpoint(kit, 1, (uint32_t[]){21, 0});
 }
 
-static void downtime_beyond_the_window_excuses_an_expired_envelope(void **state)
+UNIT_TEST(downtime_beyond_the_window_excuses_an_expired_envelope)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(10));
@@ -234,9 +219,8 @@ static void downtime_beyond_the_window_excuses_an_expired_envelope(void **state)
 }
 
 /* Goal: the words without the cause: the sink says that it expired. */
-static void declared_expiry_without_downtime_excuses_nothing(void **state)
+UNIT_TEST(declared_expiry_without_downtime_excuses_nothing)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(9));
@@ -245,9 +229,8 @@ static void declared_expiry_without_downtime_excuses_nothing(void **state)
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_VIOLATION);
 }
 
-static void a_chance_to_commit_voids_the_stop(void **state)
+UNIT_TEST(a_chance_to_commit_voids_the_stop)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_wait(&kit, SECONDS(5));
@@ -256,9 +239,8 @@ static void a_chance_to_commit_voids_the_stop(void **state)
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_VIOLATION);
 }
 
-static void an_undeclared_reason_excuses_nothing(void **state)
+UNIT_TEST(an_undeclared_reason_excuses_nothing)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(10));
@@ -267,9 +249,8 @@ static void an_undeclared_reason_excuses_nothing(void **state)
 }
 
 /* Goal: m-cs-08 cannot hide behind the downtime: the job is green. */
-static void a_green_job_is_not_excused(void **state)
+UNIT_TEST(a_green_job_is_not_excused)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(10));
@@ -278,9 +259,8 @@ static void a_green_job_is_not_excused(void **state)
 }
 
 /* Goal: an envelope that was given up is lost, whatever stopped the job then. */
-static void a_finalised_envelope_is_not_excused(void **state)
+UNIT_TEST(a_finalised_envelope_is_not_excused)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(10));
@@ -291,9 +271,8 @@ static void a_finalised_envelope_is_not_excused(void **state)
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_VIOLATION);
 }
 
-static void an_injected_fault_excuses_an_exhausted_budget(void **state)
+UNIT_TEST(an_injected_fault_excuses_an_exhausted_budget)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_REFUSED, 0);
@@ -302,9 +281,8 @@ static void an_injected_fault_excuses_an_exhausted_budget(void **state)
 }
 
 /* Goal: the words without the cause: a budget that ran out with no fault since the staging. */
-static void an_exhausted_budget_without_a_fault_is_not_excused(void **state)
+UNIT_TEST(an_exhausted_budget_without_a_fault_is_not_excused)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_wait(&kit, SECONDS(1));
@@ -312,9 +290,8 @@ static void an_exhausted_budget_without_a_fault_is_not_excused(void **state)
 }
 
 /* Goal: an eager sink's covered record was acknowledged: no stop explains its absence. */
-static void an_eager_record_is_not_excused(void **state)
+UNIT_TEST(an_eager_record_is_not_excused)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_accept(&kit, 2, 2);
@@ -326,9 +303,8 @@ static void an_eager_record_is_not_excused(void **state)
 }
 
 /* Goal: EXPIRED needs the downtime itself, not any fault. */
-static void expiry_needs_the_whole_window_of_downtime(void **state)
+UNIT_TEST(expiry_needs_the_whole_window_of_downtime)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(9));
@@ -336,9 +312,8 @@ static void expiry_needs_the_whole_window_of_downtime(void **state)
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_VIOLATION);
 }
 
-static void expiry_without_a_window_is_not_excused(void **state)
+UNIT_TEST(expiry_without_a_window_is_not_excused)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit.facts.recovery_window = 0;
@@ -347,9 +322,8 @@ static void expiry_without_a_window_is_not_excused(void **state)
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_VIOLATION);
 }
 
-static void a_stop_that_is_not_granted_is_not_excused(void **state)
+UNIT_TEST(a_stop_that_is_not_granted_is_not_excused)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit.facts.excuses = ~(uint32_t)(EXCUSE_DECLARED_STOP | EXCUSE_FINAL_STOP);
@@ -359,9 +333,8 @@ static void a_stop_that_is_not_granted_is_not_excused(void **state)
 }
 
 /* Goal: an envelope that no completed checkpoint holds is lost already. */
-static void an_envelope_outside_the_checkpoint_is_not_excused(void **state)
+UNIT_TEST(an_envelope_outside_the_checkpoint_is_not_excused)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_accept(&kit, 2, 2);
@@ -374,9 +347,8 @@ static void an_envelope_outside_the_checkpoint_is_not_excused(void **state)
 }
 
 /* Goal: a fault that was over before the staging is no cause; one that reaches into it is. */
-static void a_fault_before_the_staging_counts_if_it_lasts(void **state)
+UNIT_TEST(a_fault_before_the_staging_counts_if_it_lasts)
 {
-    (void)state;
     struct kit kit;
     for (uint32_t lasts = 0; lasts < 2; lasts++) {
         prepare_stop(&kit);
@@ -395,9 +367,8 @@ static void a_fault_before_the_staging_counts_if_it_lasts(void **state)
 }
 
 /* Goal: a fault at the moment of the failure, or after it, did not cause it. */
-static void a_fault_at_the_failure_is_no_cause(void **state)
+UNIT_TEST(a_fault_at_the_failure_is_no_cause)
 {
-    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_wait(&kit, SECONDS(1));
@@ -406,9 +377,8 @@ static void a_fault_at_the_failure_is_no_cause(void **state)
 }
 
 /* Goal: a staged sink that sends anyway has no deadline of its own that should have kept it. */
-static void a_sink_that_sends_anyway_may_be_excused(void **state)
+UNIT_TEST(a_sink_that_sends_anyway_may_be_excused)
 {
-    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit.facts.staged = true;
@@ -418,9 +388,8 @@ static void a_sink_that_sends_anyway_may_be_excused(void **state)
 }
 
 /* Goal: without a bound nothing is late. */
-static void without_a_late_bound_nothing_is_late(void **state)
+UNIT_TEST(without_a_late_bound_nothing_is_late)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_effectively_once);
     kit.facts.fault_free_bound = SECONDS(5);
@@ -436,36 +405,3 @@ static void without_a_late_bound_nothing_is_late(void **state)
     kit_effect(&kit, WORLD_CREATED, 1, 13, late);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
-
-TEST_MAIN(oracle_excuse,
-          TEST(downtime_beyond_the_window_excuses_a_second_creation),
-          TEST(no_excuse_is_granted_by_default),
-          TEST(time_that_passes_without_a_fault_excuses_nothing),
-          TEST(an_announced_expiry_excuses_nothing),
-          TEST(a_fault_that_keeps_nothing_down_excuses_nothing),
-          TEST(two_faults_at_one_time_are_not_twice_the_downtime),
-          TEST(a_chance_before_the_downtime_voids_the_excuse),
-          TEST(another_name_is_not_excused),
-          TEST(a_sink_that_must_stop_gets_no_excuse),
-          TEST(without_a_fault_free_bound_nothing_is_excused),
-          TEST(downtime_ends_with_the_heal),
-          TEST(an_effect_beyond_the_bound_is_excused),
-          TEST(an_effect_within_the_bound_is_not),
-          TEST(a_delay_of_another_cause_is_not_excused),
-          TEST(downtime_beyond_the_window_excuses_an_expired_envelope),
-          TEST(declared_expiry_without_downtime_excuses_nothing),
-          TEST(a_chance_to_commit_voids_the_stop),
-          TEST(an_undeclared_reason_excuses_nothing),
-          TEST(a_green_job_is_not_excused),
-          TEST(a_finalised_envelope_is_not_excused),
-          TEST(an_injected_fault_excuses_an_exhausted_budget),
-          TEST(an_exhausted_budget_without_a_fault_is_not_excused),
-          TEST(an_eager_record_is_not_excused),
-          TEST(expiry_needs_the_whole_window_of_downtime),
-          TEST(expiry_without_a_window_is_not_excused),
-          TEST(a_stop_that_is_not_granted_is_not_excused),
-          TEST(an_envelope_outside_the_checkpoint_is_not_excused),
-          TEST(a_fault_before_the_staging_counts_if_it_lasts),
-          TEST(a_fault_at_the_failure_is_no_cause),
-          TEST(a_sink_that_sends_anyway_may_be_excused),
-          TEST(without_a_late_bound_nothing_is_late))

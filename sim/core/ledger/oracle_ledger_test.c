@@ -14,9 +14,8 @@ static const struct ledger *start(struct kit *kit)
 }
 
 /* Goal: arrays and the table of identities grow without losing anything. */
-static void many_identities_and_requests_are_kept(void **state)
+UNIT_TEST(many_identities_and_requests_are_kept)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     for (uint32_t number = 1; number <= 1000; number++) {
@@ -36,9 +35,8 @@ static void many_identities_and_requests_are_kept(void **state)
     assert_null(ledger_request(ledger, 5000));
 }
 
-static void stagings_are_kept_for_ever(void **state)
+UNIT_TEST(stagings_are_kept_for_ever)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     for (uint32_t life = 1; life <= 200; life++) {
@@ -58,9 +56,8 @@ static void stagings_are_kept_for_ever(void **state)
 }
 
 /* Goal: two splits are covered and rolled back each by its own position. */
-static void splits_are_covered_and_rolled_back_apart(void **state)
+UNIT_TEST(splits_are_covered_and_rolled_back_apart)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_contract);
     const uint32_t starts[3] = {0, 4, KIT_RECORDS};
@@ -92,9 +89,8 @@ static void splits_are_covered_and_rolled_back_apart(void **state)
 }
 
 /* Goal: after an older restore records are walked again, and counted once. */
-static void a_second_timeline_is_walked_and_not_counted_again(void **state)
+UNIT_TEST(a_second_timeline_is_walked_and_not_counted_again)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_accept(&kit, 1, 4);
@@ -113,9 +109,8 @@ static void a_second_timeline_is_walked_and_not_counted_again(void **state)
 }
 
 /* Goal: equal payloads share counters; the end names as many missing as there are. */
-static void missing_ones_of_equal_payload_are_counted(void **state)
+UNIT_TEST(missing_ones_of_equal_payload_are_counted)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_contract);
     kit.log.equal_payloads = true;
@@ -136,9 +131,8 @@ static void missing_ones_of_equal_payload_are_counted(void **state)
     assert_int_equal(ledger->missing[1], 3);
 }
 
-static void all_records_are_owed_when_work_is_done(void **state)
+UNIT_TEST(all_records_are_owed_when_work_is_done)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_deliver(&kit, 4, 0, 11);
@@ -146,9 +140,8 @@ static void all_records_are_owed_when_work_is_done(void **state)
     assert_int_equal(ledger->missing_count, KIT_RECORDS - 1);
 }
 
-static void faults_leave_stretches_between_them(void **state)
+UNIT_TEST(faults_leave_stretches_between_them)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     assert_int_equal(ledger_calm(ledger, 0, SECONDS(50)), SECONDS(50));
@@ -170,9 +163,8 @@ static void faults_leave_stretches_between_them(void **state)
 }
 
 /* Goal: what a paused half sends leaves when the pause ends; others are not held back. */
-static void a_pause_holds_back_its_own_lane(void **state)
+UNIT_TEST(a_pause_holds_back_its_own_lane)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_inject(&kit, FAULT_PAUSE, SECONDS(4)); /* the committer */
@@ -188,9 +180,8 @@ static void a_pause_holds_back_its_own_lane(void **state)
 
 /* Goal: a pause excuses and holds back nothing behind the death of its process, and no other death ends
  * it. Method: another half dies, the paused one's replacement dies, and then itself. */
-static void a_pause_ends_with_its_process(void **state)
+UNIT_TEST(a_pause_ends_with_its_process)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_inject(&kit, FAULT_PAUSE, SECONDS(40)); /* the committer */
@@ -216,9 +207,8 @@ static bool is_plain_answer(struct kit *kit, uint32_t request, enum port_code co
 }
 
 /* Goal: who asks for unusual entries hears of all answers that a retry may have to do with. */
-static void an_answer_is_plain_when_it_settles_the_only_request_of_its_identity(void **state)
+UNIT_TEST(an_answer_is_plain_when_it_settles_the_only_request_of_its_identity)
 {
-    (void)state;
     struct kit kit;
     (void)start(&kit);
     const uint32_t only = kit_send(&kit, kit_committer, 1);
@@ -241,9 +231,8 @@ static bool is_plain_send(struct kit *kit, lane sender, uint32_t envelope)
 }
 
 /* Goal: the same of requests, and of those after the end of their half. */
-static void a_send_is_plain_when_it_is_the_first_of_its_identity_and_its_half_lives(void **state)
+UNIT_TEST(a_send_is_plain_when_it_is_the_first_of_its_identity_and_its_half_lives)
 {
-    (void)state;
     struct kit kit;
     (void)start(&kit);
     assert_true(is_plain_send(&kit, kit_writer, 1));
@@ -260,9 +249,8 @@ static void a_send_is_plain_when_it_is_the_first_of_its_identity_and_its_half_li
     }
 }
 
-static void unknown_records_and_lanes_are_checks(void **state)
+UNIT_TEST(unknown_records_and_lanes_are_checks)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     expect_check_failure(ledger_record(ledger, 0));
@@ -271,9 +259,8 @@ static void unknown_records_and_lanes_are_checks(void **state)
 }
 
 /* Goal: hand-overs go in any order; the highest is remembered. */
-static void a_rollback_reaches_the_highest_hand_over(void **state)
+UNIT_TEST(a_rollback_reaches_the_highest_hand_over)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_accept(&kit, 3, 3);
@@ -283,9 +270,8 @@ static void a_rollback_reaches_the_highest_hand_over(void **state)
 }
 
 /* Goal: the first hand-over counts, for excuses start from it. */
-static void the_first_hand_over_is_remembered(void **state)
+UNIT_TEST(the_first_hand_over_is_remembered)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_wait(&kit, SECONDS(7));
@@ -297,9 +283,8 @@ static void the_first_hand_over_is_remembered(void **state)
 }
 
 /* Goal: only the same record may find its own name released. */
-static void a_released_name_is_the_same_records(void **state)
+UNIT_TEST(a_released_name_is_the_same_records)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_effect(&kit, WORLD_CREATED, 1, 11, 0);
@@ -318,9 +303,8 @@ static void a_released_name_is_the_same_records(void **state)
 }
 
 /* Goal: nothing but a pause holds a request back. */
-static void an_outage_does_not_hold_requests_back(void **state)
+UNIT_TEST(an_outage_does_not_hold_requests_back)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_inject(&kit, FAULT_OUTAGE, SECONDS(4));
@@ -329,9 +313,8 @@ static void an_outage_does_not_hold_requests_back(void **state)
 }
 
 /* Goal: what no journal entry staged, and what a checkpoint lists all the same, is passed over. */
-static void a_checkpoint_may_list_what_was_never_staged(void **state)
+UNIT_TEST(a_checkpoint_may_list_what_was_never_staged)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     (void)kit_send(&kit, kit_committer, 35);
@@ -344,9 +327,8 @@ static void a_checkpoint_may_list_what_was_never_staged(void **state)
 }
 
 /* Goal: numbers at the very end of what is kept are unknown, not read from beyond it. */
-static void numbers_just_past_the_known_ones_are_unknown(void **state)
+UNIT_TEST(numbers_just_past_the_known_ones_are_unknown)
 {
-    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     (void)kit_send(&kit, kit_writer, 0);
@@ -362,23 +344,3 @@ static void numbers_just_past_the_known_ones_are_unknown(void **state)
     kit_effect(&kit, WORLD_REMOVED, 0, next, 0);
     assert_true(ledger->resources.capacity * ARENA_ARRAY_BLOCK > next);
 }
-
-TEST_MAIN(oracle_ledger,
-          TEST(many_identities_and_requests_are_kept),
-          TEST(stagings_are_kept_for_ever),
-          TEST(splits_are_covered_and_rolled_back_apart),
-          TEST(a_second_timeline_is_walked_and_not_counted_again),
-          TEST(missing_ones_of_equal_payload_are_counted),
-          TEST(all_records_are_owed_when_work_is_done),
-          TEST(faults_leave_stretches_between_them),
-          TEST(a_pause_holds_back_its_own_lane),
-          TEST(a_pause_ends_with_its_process),
-          TEST(an_answer_is_plain_when_it_settles_the_only_request_of_its_identity),
-          TEST(a_send_is_plain_when_it_is_the_first_of_its_identity_and_its_half_lives),
-          TEST(unknown_records_and_lanes_are_checks),
-          TEST(a_rollback_reaches_the_highest_hand_over),
-          TEST(the_first_hand_over_is_remembered),
-          TEST(a_released_name_is_the_same_records),
-          TEST(an_outage_does_not_hold_requests_back),
-          TEST(a_checkpoint_may_list_what_was_never_staged),
-          TEST(numbers_just_past_the_known_ones_are_unknown))

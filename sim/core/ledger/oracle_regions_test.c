@@ -48,9 +48,8 @@ static void restart_second(struct kit *kit, uint32_t checkpoint)
     kit_stage(kit, HALF + 3, 28);
 }
 
-static void a_region_rolls_back_its_own_records(void **state)
+UNIT_TEST(a_region_rolls_back_its_own_records)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_contract, true);
     const struct ledger *ledger = kit.judge->ledger;
@@ -72,9 +71,8 @@ static void a_region_rolls_back_its_own_records(void **state)
     assert_int_equal(ledger->held, 5);
 }
 
-static void a_whole_start_ends_all_regions(void **state)
+UNIT_TEST(a_whole_start_ends_all_regions)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_contract, true);
     const struct ledger *ledger = kit.judge->ledger;
@@ -89,9 +87,8 @@ static void a_whole_start_ends_all_regions(void **state)
     assert_int_equal(ledger->batch_count, 2);
 }
 
-static void a_lawful_region_restart_owns_what_it_should(void **state)
+UNIT_TEST(a_lawful_region_restart_owns_what_it_should)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_ownership, true);
     const uint32_t checkpoint = stage_both(&kit);
@@ -107,9 +104,8 @@ static void a_lawful_region_restart_owns_what_it_should(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void what_a_region_does_not_restore_is_lost(void **state)
+UNIT_TEST(what_a_region_does_not_restore_is_lost)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_ownership, true);
     const uint32_t checkpoint = stage_both(&kit);
@@ -120,9 +116,8 @@ static void what_a_region_does_not_restore_is_lost(void **state)
 }
 
 /* Goal: the collection of a region that goes on is nobody's to restore. */
-static void what_a_living_region_holds_is_not_restored(void **state)
+UNIT_TEST(what_a_living_region_holds_is_not_restored)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_ownership, true);
     const uint32_t checkpoint = stage_both(&kit);
@@ -132,9 +127,8 @@ static void what_a_living_region_holds_is_not_restored(void **state)
 }
 
 /* Goal: both attempts report in their own right, and a zombie of the region in none. */
-static void each_region_accounts_for_its_records(void **state)
+UNIT_TEST(each_region_accounts_for_its_records)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_accounting, true);
     const uint32_t checkpoint = stage_both(&kit);
@@ -160,9 +154,8 @@ static uint32_t send(struct kit *kit, uint32_t subtask)
 
 /* Goal: a token fences the attempts of one region among themselves, and all of them at a start of the
  * whole job. */
-static void a_token_fences_within_a_region(void **state)
+UNIT_TEST(a_token_fences_within_a_region)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_attempt_fenced);
     kit_regions(&kit);
@@ -177,9 +170,8 @@ static void a_token_fences_within_a_region(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void a_token_of_a_new_start_fences_all_regions(void **state)
+UNIT_TEST(a_token_of_a_new_start_fences_all_regions)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_attempt_fenced);
     kit_regions(&kit);
@@ -195,9 +187,8 @@ static void a_token_of_a_new_start_fences_all_regions(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void the_next_attempt_of_a_region_may_send(void **state)
+UNIT_TEST(the_next_attempt_of_a_region_may_send)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_attempt_fenced, false);
     kit_speak(&kit, 1);
@@ -213,9 +204,8 @@ static void the_next_attempt_of_a_region_may_send(void **state)
 }
 
 /* Goal: an eager effect is early only where its own region has lost its attempt. */
-static void only_the_lost_region_was_early(void **state)
+UNIT_TEST(only_the_lost_region_was_early)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_no_early_visibility, false);
     kit_speak(&kit, 0);
@@ -240,9 +230,8 @@ static void only_the_lost_region_was_early(void **state)
 }
 
 /* Goal: a record of a restarted region is written once, and one that was written twice is seen. */
-static void a_write_of_two_attempts_is_a_second_one(void **state)
+UNIT_TEST(a_write_of_two_attempts_is_a_second_one)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_exactly_once_write, true);
     const uint32_t checkpoint = stage_both(&kit);
@@ -261,9 +250,8 @@ static void a_write_of_two_attempts_is_a_second_one(void **state)
 
 /* Goal: what a region hands over again must be stored before the next checkpoint, and what another
  * had stored stays so. */
-static void a_checkpoint_after_a_region_restart_is_durable(void **state)
+UNIT_TEST(a_checkpoint_after_a_region_restart_is_durable)
 {
-    (void)state;
     for (uint32_t stored = 0; stored < 2; stored++) {
         struct kit kit;
         prepare(&kit, &oracle_checkpoint_durable, false);
@@ -292,9 +280,8 @@ static void stop_region(struct kit *kit, enum stop_cause cause)
 }
 
 /* Goal: regions that the sink stops after the heal count among its restarts; crashes do not. */
-static void regions_that_fail_after_the_heal_are_restarts(void **state)
+UNIT_TEST(regions_that_fail_after_the_heal_are_restarts)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_liveness, true);
     stop_region(&kit, STOP_CAUSE_SINK);
@@ -307,18 +294,3 @@ static void regions_that_fail_after_the_heal_are_restarts(void **state)
     stop_region(&kit, STOP_CAUSE_SINK);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
-
-TEST_MAIN(oracle_regions,
-          TEST(a_region_rolls_back_its_own_records),
-          TEST(a_whole_start_ends_all_regions),
-          TEST(a_lawful_region_restart_owns_what_it_should),
-          TEST(what_a_region_does_not_restore_is_lost),
-          TEST(what_a_living_region_holds_is_not_restored),
-          TEST(each_region_accounts_for_its_records),
-          TEST(a_token_fences_within_a_region),
-          TEST(a_token_of_a_new_start_fences_all_regions),
-          TEST(the_next_attempt_of_a_region_may_send),
-          TEST(only_the_lost_region_was_early),
-          TEST(a_write_of_two_attempts_is_a_second_one),
-          TEST(a_checkpoint_after_a_region_restart_is_durable),
-          TEST(regions_that_fail_after_the_heal_are_restarts))

@@ -16,9 +16,8 @@ static struct arena fresh_arena(void)
     return arena;
 }
 
-static void a_key_keeps_its_slot(void **state)
+UNIT_TEST(a_key_keeps_its_slot)
 {
-    (void)state;
     struct arena arena = fresh_arena();
     struct oracle_table table = {0};
     for (uint64_t key = 0; key < 1000; key++) {
@@ -36,9 +35,8 @@ static void a_key_keeps_its_slot(void **state)
     assert_int_equal(table.count, 1000);
 }
 
-static void what_was_never_put_is_not_found(void **state)
+UNIT_TEST(what_was_never_put_is_not_found)
 {
-    (void)state;
     struct arena arena = fresh_arena();
     struct oracle_table table = {0};
     assert_null(oracle_table_find(&table, 1));
@@ -49,9 +47,8 @@ static void what_was_never_put_is_not_found(void **state)
 }
 
 /* Goal: a dropped key leaves no hole that hides another one, and its slot serves again, zeroed. */
-static void a_dropped_key_is_gone_and_the_others_stay(void **state)
+UNIT_TEST(a_dropped_key_is_gone_and_the_others_stay)
 {
-    (void)state;
     struct arena arena = fresh_arena();
     struct oracle_table table = {0};
     for (uint64_t key = 0; key < 1000; key++) {
@@ -73,8 +70,3 @@ static void a_dropped_key_is_gone_and_the_others_stay(void **state)
     assert_int_equal(arena.used, used);
     expect_check_failure(oracle_table_drop(&table, 3));
 }
-
-TEST_MAIN(oracle_table,
-          TEST(a_key_keeps_its_slot),
-          TEST(what_was_never_put_is_not_found),
-          TEST(a_dropped_key_is_gone_and_the_others_stay))

@@ -7,9 +7,8 @@
 #include <string.h>
 
 /* Goal: the index goes into results, so the order is part of the contract. */
-static void the_order_is_fixed(void **state)
+UNIT_TEST(the_order_is_fixed)
 {
-    (void)state;
     const char *const names[] = {
         "checkpoint-durable",
         "at-least-once",
@@ -67,18 +66,16 @@ static void the_order_is_fixed(void **state)
     }
 }
 
-static void unknown_names_are_not_found(void **state)
+UNIT_TEST(unknown_names_are_not_found)
 {
-    (void)state;
     assert_null(oracle_by_name(BYTES_LITERAL("")));
     assert_null(oracle_by_name(BYTES_LITERAL("liveness ")));
     assert_null(oracle_by_name(BYTES_LITERAL("live")));
 }
 
 /* Goal: a sentence, lists that end, mutant ids as the mutants' files start, and something to do. */
-static void each_oracle_is_complete(void **state)
+UNIT_TEST(each_oracle_is_complete)
 {
-    (void)state;
     for (size_t index = 0; index < oracle_type_count; index++) {
         const struct oracle_type *type = oracle_types[index];
         assert_true(strlen(type->sentence) > 0);
@@ -99,9 +96,8 @@ static void each_oracle_is_complete(void **state)
 }
 
 /* Goal: one lawful staged run with a crash and a lost answer is clean under every oracle. */
-static void a_lawful_run_is_clean_under_all(void **state)
+UNIT_TEST(a_lawful_run_is_clean_under_all)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, NULL);
     kit.facts.staged = true;
@@ -160,9 +156,3 @@ static void a_lawful_run_is_clean_under_all(void **state)
                          is_judged ? VERDICT_OK : VERDICT_NOT_JUDGED);
     }
 }
-
-TEST_MAIN(oracle_types,
-          TEST(the_order_is_fixed),
-          TEST(unknown_names_are_not_found),
-          TEST(each_oracle_is_complete),
-          TEST(a_lawful_run_is_clean_under_all))

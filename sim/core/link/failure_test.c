@@ -37,9 +37,8 @@ static uint16_t add_one(struct toy *toy)
     return toy->heard[0].code;
 }
 
-static void one_choice_fails_one_request(void **state)
+UNIT_TEST(one_choice_fails_one_request)
 {
-    (void)state;
     struct toy toy;
     open_with(&toy, &catalogue, true);
     toy_pin(&toy, &table.sites[0], 1, 2);
@@ -54,9 +53,8 @@ static void one_choice_fails_one_request(void **state)
     toy_close(&toy);
 }
 
-static void a_lasting_failure_ends_after_its_calls_or_with_the_attempt(void **state)
+UNIT_TEST(a_lasting_failure_ends_after_its_calls_or_with_the_attempt)
 {
-    (void)state;
     struct toy toy;
     open_with(&toy, &catalogue, true);
     toy_pin(&toy, &table.sites[1], 0, 1);
@@ -73,9 +71,8 @@ static void a_lasting_failure_ends_after_its_calls_or_with_the_attempt(void **st
     toy_close(&toy);
 }
 
-static void naming_the_fault_of_another_site_leaves_the_run_as_it_was(void **state)
+UNIT_TEST(naming_the_fault_of_another_site_leaves_the_run_as_it_was)
 {
-    (void)state;
     uint64_t digests[2];
     for (size_t names = 0; names < 2; names++) {
         struct toy toy;
@@ -90,9 +87,8 @@ static void naming_the_fault_of_another_site_leaves_the_run_as_it_was(void **sta
     assert_int_equal(digests[0], digests[1]);
 }
 
-static void an_observed_outcome_is_not_drawn_under_the_documented_profile(void **state)
+UNIT_TEST(an_observed_outcome_is_not_drawn_under_the_documented_profile)
 {
-    (void)state;
     static const struct choice_outcome own[] = {{"fine", 1, FAULT_NONE, NULL},
                                                 {"seen", 1, FAULT_REFUSED, "observed X-02"}};
     static const struct choice_site site = {0x4002, 2, "toy.own", own, ""};
@@ -120,10 +116,3 @@ static void an_observed_outcome_is_not_drawn_under_the_documented_profile(void *
         toy_close(&toy);
     }
 }
-
-TEST_MAIN(failure,
-          TEST(an_observed_outcome_is_not_drawn_under_the_documented_profile),
-
-          TEST(one_choice_fails_one_request),
-          TEST(a_lasting_failure_ends_after_its_calls_or_with_the_attempt),
-          TEST(naming_the_fault_of_another_site_leaves_the_run_as_it_was))

@@ -40,9 +40,8 @@ static void expect_end(const struct toy_heard *heard, enum port_outcome outcome,
     assert_int_equal(heard->code, code);
 }
 
-static void pipelined_messages_take_effect_and_are_answered_in_order(void **state)
+UNIT_TEST(pipelined_messages_take_effect_and_are_answered_in_order)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     feed_some(&toy, 1, STREAM, 4);
@@ -72,9 +71,8 @@ static void pipelined_messages_take_effect_and_are_answered_in_order(void **stat
 }
 
 /* A seeded tape swaps ties of other events; it may never swap two messages. */
-static void no_tie_and_no_latency_changes_the_order_of_a_stream(void **state)
+UNIT_TEST(no_tie_and_no_latency_changes_the_order_of_a_stream)
 {
-    (void)state;
     const struct fault_menu menu = {.kinds = UINT32_C(1) << FAULT_LATENCY | UINT32_C(1)
                                                                                 << FAULT_ORDER};
     for (uint64_t seed = 0; seed < 100; seed++) {
@@ -116,9 +114,8 @@ struct cut_case {
     nanos end;
 };
 
-static void a_cut_leaves_a_prefix_applied_and_everything_unanswered_unknown(void **state)
+UNIT_TEST(a_cut_leaves_a_prefix_applied_and_everything_unanswered_unknown)
 {
-    (void)state;
     static const struct cut_case cases[] = {
         {0, TOY_CUT_NOT_APPLIED, 0, PORT_UNAVAILABLE, 2 * LEG},
         {0, TOY_CUT_APPLIED, 1, PORT_ABORTED, 2 * LEG},
@@ -147,9 +144,8 @@ static void a_cut_leaves_a_prefix_applied_and_everything_unanswered_unknown(void
     }
 }
 
-static void an_error_code_comes_in_a_response_or_ends_the_stream(void **state)
+UNIT_TEST(an_error_code_comes_in_a_response_or_ends_the_stream)
 {
-    (void)state;
     for (uint32_t error = ERROR_ONCE; error <= ERROR_ENDS_STREAMS; error++) {
         struct toy toy;
         const struct link_options options = {
@@ -165,9 +161,8 @@ static void an_error_code_comes_in_a_response_or_ends_the_stream(void **state)
     }
 }
 
-static void answers_that_arrived_before_a_cut_stand(void **state)
+UNIT_TEST(answers_that_arrived_before_a_cut_stand)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_feed_site, 1, TOY_CUT_APPLIED);
@@ -182,9 +177,8 @@ static void answers_that_arrived_before_a_cut_stand(void **state)
     close_clean(&toy);
 }
 
-static void what_is_sent_after_a_cut_waits_for_the_end_and_has_no_effect(void **state)
+UNIT_TEST(what_is_sent_after_a_cut_waits_for_the_end_and_has_no_effect)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_feed_site, 0, TOY_REQUEST_LOST);
@@ -201,9 +195,8 @@ static void what_is_sent_after_a_cut_waits_for_the_end_and_has_no_effect(void **
     close_clean(&toy);
 }
 
-static void a_message_on_a_stream_that_is_over_is_refused_for_certain(void **state)
+UNIT_TEST(a_message_on_a_stream_that_is_over_is_refused_for_certain)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     feed_some(&toy, 1, STREAM, 0);
@@ -223,9 +216,8 @@ static void a_message_on_a_stream_that_is_over_is_refused_for_certain(void **sta
     close_clean(&toy);
 }
 
-static void an_error_in_a_message_is_definite_and_the_stream_goes_on(void **state)
+UNIT_TEST(an_error_in_a_message_is_definite_and_the_stream_goes_on)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_feed_site, 1, TOY_REFUSED_UNAVAILABLE);
@@ -251,9 +243,8 @@ static void an_error_in_a_message_is_definite_and_the_stream_goes_on(void **stat
     close_clean(&toy);
 }
 
-static void a_duplicated_message_takes_effect_twice_in_a_row(void **state)
+UNIT_TEST(a_duplicated_message_takes_effect_twice_in_a_row)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_feed_site, 0, TOY_DUPLICATED);
@@ -267,9 +258,8 @@ static void a_duplicated_message_takes_effect_twice_in_a_row(void **state)
     close_clean(&toy);
 }
 
-static void a_service_may_answer_twice_late_or_not_at_all(void **state)
+UNIT_TEST(a_service_may_answer_twice_late_or_not_at_all)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_open_stream(&toy, 1, OPENER, STREAM);
@@ -292,9 +282,8 @@ static void a_service_may_answer_twice_late_or_not_at_all(void **state)
     close_clean(&toy);
 }
 
-static void a_service_that_ends_a_stream_ignores_what_is_behind(void **state)
+UNIT_TEST(a_service_that_ends_a_stream_ignores_what_is_behind)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_open_stream(&toy, 1, OPENER, STREAM);
@@ -310,9 +299,8 @@ static void a_service_that_ends_a_stream_ignores_what_is_behind(void **state)
 
 /* --- late effects and successors --------------------------------------------------------------- */
 
-static void a_late_message_lands_before_the_successor_opens(void **state)
+UNIT_TEST(a_late_message_lands_before_the_successor_opens)
 {
-    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){.latency_least = LEG, .late_effect_max = HOURS(1)},
@@ -344,9 +332,8 @@ static void a_late_message_lands_before_the_successor_opens(void **state)
     close_clean(&toy);
 }
 
-static void a_late_message_without_a_successor_lands_at_its_drawn_instant(void **state)
+UNIT_TEST(a_late_message_without_a_successor_lands_at_its_drawn_instant)
 {
-    (void)state;
     static const nanos instants[] = {2 * LEG + 1, SECONDS(30) + 2 * LEG, HOURS(1)};
     for (uint32_t i = 0; i < ARRAY_COUNT(instants); i++) {
         struct toy toy;
@@ -365,9 +352,8 @@ static void a_late_message_without_a_successor_lands_at_its_drawn_instant(void *
     }
 }
 
-static void heal_lands_late_and_delayed_messages_now(void **state)
+UNIT_TEST(heal_lands_late_and_delayed_messages_now)
 {
-    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){.latency_least = LEG, .late_effect_max = HOURS(1)},
@@ -391,9 +377,8 @@ static void heal_lands_late_and_delayed_messages_now(void **state)
 
 /* --- senders ----------------------------------------------------------------------------------- */
 
-static void messages_of_a_dead_sender_land_in_order_before_its_successor(void **state)
+UNIT_TEST(messages_of_a_dead_sender_land_in_order_before_its_successor)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     /* The first message of the old connection is slow, so all of them are. */
@@ -422,9 +407,8 @@ static void messages_of_a_dead_sender_land_in_order_before_its_successor(void **
 }
 
 /* What dies with its connection is not waited for, and what would land later lands now. */
-static void a_fate_of_a_dead_senders_message_is_its_fate_before_a_successor(void **state)
+UNIT_TEST(a_fate_of_a_dead_senders_message_is_its_fate_before_a_successor)
 {
-    (void)state;
     static const uint8_t fates[] = {TOY_CUT_NOT_APPLIED, TOY_APPLIED_LATER};
     static const uint64_t totals[] = {1, 1 + 2};
     for (uint32_t i = 0; i < ARRAY_COUNT(fates); i++) {
@@ -450,9 +434,8 @@ static void a_fate_of_a_dead_senders_message_is_its_fate_before_a_successor(void
     }
 }
 
-static void a_living_stream_of_the_same_channel_is_not_hurried(void **state)
+UNIT_TEST(a_living_stream_of_the_same_channel_is_not_hurried)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.latency"), 0, 2);
@@ -467,9 +450,8 @@ static void a_living_stream_of_the_same_channel_is_not_hurried(void **state)
     close_clean(&toy);
 }
 
-static void cancelling_a_stream_by_its_opening_drops_all_answers(void **state)
+UNIT_TEST(cancelling_a_stream_by_its_opening_drops_all_answers)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     feed_some(&toy, 1, STREAM, 2);
@@ -484,9 +466,8 @@ static void cancelling_a_stream_by_its_opening_drops_all_answers(void **state)
     close_clean(&toy);
 }
 
-static void cancelling_one_message_keeps_the_others(void **state)
+UNIT_TEST(cancelling_one_message_keeps_the_others)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     feed_some(&toy, 1, STREAM, 3);
@@ -502,9 +483,8 @@ static void cancelling_one_message_keeps_the_others(void **state)
     close_clean(&toy);
 }
 
-static void a_paused_process_hears_no_stream_and_its_death_unsends(void **state)
+UNIT_TEST(a_paused_process_hears_no_stream_and_its_death_unsends)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     feed_some(&toy, 1, STREAM, 1);
@@ -521,9 +501,8 @@ static void a_paused_process_hears_no_stream_and_its_death_unsends(void **state)
     close_clean(&toy);
 }
 
-static void heal_ends_a_pause_of_a_stream(void **state)
+UNIT_TEST(heal_ends_a_pause_of_a_stream)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     feed_some(&toy, 1, STREAM, 1);
@@ -541,9 +520,8 @@ static void heal_ends_a_pause_of_a_stream(void **state)
     close_clean(&toy);
 }
 
-static void a_service_may_push_until_the_connection_is_gone(void **state)
+UNIT_TEST(a_service_may_push_until_the_connection_is_gone)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     const struct model_reply message = {.kind = PORT_STREAM_MESSAGE};
@@ -564,9 +542,8 @@ static void a_service_may_push_until_the_connection_is_gone(void **state)
     close_clean(&toy);
 }
 
-static void a_message_behind_the_deadline_of_its_stream_ends_it(void **state)
+UNIT_TEST(a_message_behind_the_deadline_of_its_stream_ends_it)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_open_stream_for(&toy, 1, OPENER, STREAM, 2 * LEG);
@@ -621,36 +598,9 @@ static uint64_t seeded_digest(uint64_t seed, uint8_t fill)
     return digest;
 }
 
-static void one_seed_gives_one_trace_and_leaves_nothing_behind(void **state)
+UNIT_TEST(one_seed_gives_one_trace_and_leaves_nothing_behind)
 {
-    (void)state;
     for (uint64_t seed = 0; seed < 300; seed++) {
         assert_int_equal(seeded_digest(seed, 0x00), seeded_digest(seed, 0xff));
     }
 }
-
-TEST_MAIN(link_stream,
-          TEST(pipelined_messages_take_effect_and_are_answered_in_order),
-          TEST(no_tie_and_no_latency_changes_the_order_of_a_stream),
-          TEST(a_cut_leaves_a_prefix_applied_and_everything_unanswered_unknown),
-          TEST(an_error_code_comes_in_a_response_or_ends_the_stream),
-          TEST(answers_that_arrived_before_a_cut_stand),
-          TEST(what_is_sent_after_a_cut_waits_for_the_end_and_has_no_effect),
-          TEST(a_message_on_a_stream_that_is_over_is_refused_for_certain),
-          TEST(an_error_in_a_message_is_definite_and_the_stream_goes_on),
-          TEST(a_duplicated_message_takes_effect_twice_in_a_row),
-          TEST(a_service_may_answer_twice_late_or_not_at_all),
-          TEST(a_service_that_ends_a_stream_ignores_what_is_behind),
-          TEST(a_late_message_lands_before_the_successor_opens),
-          TEST(a_late_message_without_a_successor_lands_at_its_drawn_instant),
-          TEST(heal_lands_late_and_delayed_messages_now),
-          TEST(messages_of_a_dead_sender_land_in_order_before_its_successor),
-          TEST(a_fate_of_a_dead_senders_message_is_its_fate_before_a_successor),
-          TEST(a_living_stream_of_the_same_channel_is_not_hurried),
-          TEST(cancelling_a_stream_by_its_opening_drops_all_answers),
-          TEST(cancelling_one_message_keeps_the_others),
-          TEST(a_paused_process_hears_no_stream_and_its_death_unsends),
-          TEST(heal_ends_a_pause_of_a_stream),
-          TEST(a_service_may_push_until_the_connection_is_gone),
-          TEST(a_message_behind_the_deadline_of_its_stream_ends_it),
-          TEST(one_seed_gives_one_trace_and_leaves_nothing_behind))

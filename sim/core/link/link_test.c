@@ -37,9 +37,8 @@ static void expect_heard(const struct toy_heard *heard, enum port_outcome outcom
     assert_int_equal(heard->code, code);
 }
 
-static void a_delivered_call_takes_effect_after_one_leg_and_answers_after_two(void **state)
+UNIT_TEST(a_delivered_call_takes_effect_after_one_leg_and_answers_after_two)
 {
-    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_DELIVERED);
     expect_heard(&toy.heard[0], PORT_OUTCOME_OK, PORT_OK);
@@ -51,9 +50,8 @@ static void a_delivered_call_takes_effect_after_one_leg_and_answers_after_two(vo
     toy_close(&toy);
 }
 
-static void a_call_is_noted_with_its_method_value_identity_deadline_and_wall_clock(void **state)
+UNIT_TEST(a_call_is_noted_with_its_method_value_identity_deadline_and_wall_clock)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     clock_jump(&toy.world->nodes[TOY_SENDER_NODE].clock, 0, 77);
@@ -81,9 +79,8 @@ static void a_call_is_noted_with_its_method_value_identity_deadline_and_wall_clo
     toy_close(&toy);
 }
 
-static void a_lost_request_has_no_effect_and_is_unknown_at_its_deadline(void **state)
+UNIT_TEST(a_lost_request_has_no_effect_and_is_unknown_at_its_deadline)
 {
-    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_REQUEST_LOST);
     expect_heard(&toy.heard[0], PORT_OUTCOME_UNKNOWN, PORT_DEADLINE_EXCEEDED);
@@ -96,9 +93,8 @@ static void a_lost_request_has_no_effect_and_is_unknown_at_its_deadline(void **s
     toy_close(&toy);
 }
 
-static void a_lost_answer_leaves_the_effect_and_is_unknown_at_its_deadline(void **state)
+UNIT_TEST(a_lost_answer_leaves_the_effect_and_is_unknown_at_its_deadline)
 {
-    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_ANSWER_LOST);
     expect_heard(&toy.heard[0], PORT_OUTCOME_UNKNOWN, PORT_DEADLINE_EXCEEDED);
@@ -108,9 +104,8 @@ static void a_lost_answer_leaves_the_effect_and_is_unknown_at_its_deadline(void 
     toy_close(&toy);
 }
 
-static void a_refused_call_has_no_effect_and_its_code_decides_what_the_caller_knows(void **state)
+UNIT_TEST(a_refused_call_has_no_effect_and_its_code_decides_what_the_caller_knows)
 {
-    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_REFUSED_UNAVAILABLE);
     expect_heard(&toy.heard[0], PORT_OUTCOME_UNKNOWN, PORT_UNAVAILABLE);
@@ -127,9 +122,8 @@ static void a_refused_call_has_no_effect_and_its_code_decides_what_the_caller_kn
     toy_close(&toy);
 }
 
-static void an_ambiguous_code_comes_after_the_effect(void **state)
+UNIT_TEST(an_ambiguous_code_comes_after_the_effect)
 {
-    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_AMBIGUOUS);
     expect_heard(&toy.heard[0], PORT_OUTCOME_UNKNOWN, PORT_INTERNAL);
@@ -138,9 +132,8 @@ static void an_ambiguous_code_comes_after_the_effect(void **state)
     toy_close(&toy);
 }
 
-static void a_duplicated_call_takes_effect_twice_and_is_answered_once(void **state)
+UNIT_TEST(a_duplicated_call_takes_effect_twice_and_is_answered_once)
 {
-    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_DUPLICATED);
     expect_heard(&toy.heard[0], PORT_OUTCOME_OK, PORT_OK);
@@ -152,9 +145,8 @@ static void a_duplicated_call_takes_effect_twice_and_is_answered_once(void **sta
 
 /* Goal: a payload in a block is not cloned, and its block is given back whoever hears of it. Method:
  * after a first call with two replies, further ones of any fate need no more memory. */
-static void a_payload_in_a_block_is_handed_on_and_its_block_is_given_back(void **state)
+UNIT_TEST(a_payload_in_a_block_is_handed_on_and_its_block_is_given_back)
 {
-    (void)state;
     static const enum toy_fate fates[] = {
         TOY_DUPLICATED, TOY_DELIVERED, TOY_AMBIGUOUS, TOY_ANSWER_LOST, TOY_APPLIED_LATER};
     struct toy toy;
@@ -175,9 +167,8 @@ static void a_payload_in_a_block_is_handed_on_and_its_block_is_given_back(void *
     toy_close(&toy);
 }
 
-static void a_wrapped_refusal_hides_its_code_behind_an_outer_cause(void **state)
+UNIT_TEST(a_wrapped_refusal_hides_its_code_behind_an_outer_cause)
 {
-    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_WRAPPED);
     expect_heard(&toy.heard[0], PORT_OUTCOME_UNKNOWN, PORT_INVALID_ARGUMENT);
@@ -189,9 +180,8 @@ static void a_wrapped_refusal_hides_its_code_behind_an_outer_cause(void **state)
 }
 
 /* Goal: X-05. Method: the answer alone. */
-static void an_outer_cause_may_leave_open_what_the_inner_one_settles(void **state)
+UNIT_TEST(an_outer_cause_may_leave_open_what_the_inner_one_settles)
 {
-    (void)state;
     static const struct {
         struct fate fate;
         enum port_outcome outcome;
@@ -208,9 +198,8 @@ static void an_outer_cause_may_leave_open_what_the_inner_one_settles(void **stat
     }
 }
 
-static void an_outage_hits_further_calls_of_any_sender_without_a_draw(void **state)
+UNIT_TEST(an_outage_hits_further_calls_of_any_sender_without_a_draw)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_add_site, 0, TOY_OUTAGE);
@@ -227,9 +216,8 @@ static void an_outage_hits_further_calls_of_any_sender_without_a_draw(void **sta
     toy_close(&toy);
 }
 
-static void heal_ends_an_outage(void **state)
+UNIT_TEST(heal_ends_an_outage)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_add_site, 0, TOY_OUTAGE);
@@ -245,9 +233,8 @@ static void heal_ends_an_outage(void **state)
 
 /* --- what the model replies -------------------------------------------------------------------- */
 
-static void a_definite_error_of_the_model_carries_its_detail(void **state)
+UNIT_TEST(a_definite_error_of_the_model_carries_its_detail)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, TOY_AMOUNT_INVALID, SECONDS(10));
@@ -257,9 +244,8 @@ static void a_definite_error_of_the_model_carries_its_detail(void **state)
     toy_close(&toy);
 }
 
-static void an_ambiguous_code_of_the_model_is_unknown_to_the_caller(void **state)
+UNIT_TEST(an_ambiguous_code_of_the_model_is_unknown_to_the_caller)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, TOY_AMOUNT_INTERNAL, SECONDS(10));
@@ -268,10 +254,8 @@ static void an_ambiguous_code_of_the_model_is_unknown_to_the_caller(void **state
     toy_close(&toy);
 }
 
-static void
-an_answer_that_takes_longer_than_the_deadline_is_a_timeout_after_the_effect(void **state)
+UNIT_TEST(an_answer_that_takes_longer_than_the_deadline_is_a_timeout_after_the_effect)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, TOY_AMOUNT_SLOW, SECONDS(1));
@@ -285,9 +269,8 @@ an_answer_that_takes_longer_than_the_deadline_is_a_timeout_after_the_effect(void
     toy_close(&toy);
 }
 
-static void a_call_without_a_reply_times_out(void **state)
+UNIT_TEST(a_call_without_a_reply_times_out)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, TOY_AMOUNT_SILENT, SECONDS(3));
@@ -297,9 +280,8 @@ static void a_call_without_a_reply_times_out(void **state)
     toy_close(&toy);
 }
 
-static void a_deadline_shorter_than_a_leg_times_out_before_the_effect(void **state)
+UNIT_TEST(a_deadline_shorter_than_a_leg_times_out_before_the_effect)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, 5, US(100));
@@ -310,9 +292,8 @@ static void a_deadline_shorter_than_a_leg_times_out_before_the_effect(void **sta
     toy_close(&toy);
 }
 
-static void a_call_without_a_deadline_has_the_default_one(void **state)
+UNIT_TEST(a_call_without_a_deadline_has_the_default_one)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_add_site, 0, TOY_REQUEST_LOST);
@@ -324,9 +305,8 @@ static void a_call_without_a_deadline_has_the_default_one(void **state)
 
 /* --- latency and late effects ------------------------------------------------------------------ */
 
-static void latency_classes_delay_the_effect(void **state)
+UNIT_TEST(latency_classes_delay_the_effect)
 {
-    (void)state;
     static const nanos effects[] = {LEG, 2 * LEG, 10 * LEG, SECONDS(10) - 1};
     for (uint32_t i = 0; i < ARRAY_COUNT(effects); i++) {
         struct toy toy;
@@ -339,9 +319,8 @@ static void latency_classes_delay_the_effect(void **state)
     }
 }
 
-static void an_arrival_just_before_the_deadline_is_answered_too_late(void **state)
+UNIT_TEST(an_arrival_just_before_the_deadline_is_answered_too_late)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.latency"), 0, 3);
@@ -359,9 +338,8 @@ struct late_case {
     nanos effect;
 };
 
-static void a_late_effect_lands_within_its_bound(void **state)
+UNIT_TEST(a_late_effect_lands_within_its_bound)
 {
-    (void)state;
     static const struct late_case cases[] = {
         {0, 0, SECONDS(10) + 1},
         {0, 2, SECONDS(10) + LEG},
@@ -395,9 +373,8 @@ static void a_late_effect_lands_within_its_bound(void **state)
     }
 }
 
-static void classes_of_late_effects_that_fall_together_are_not_offered(void **state)
+UNIT_TEST(classes_of_late_effects_that_fall_together_are_not_offered)
 {
-    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){.late_effect_max = SECONDS(40)},
@@ -413,9 +390,8 @@ static void classes_of_late_effects_that_fall_together_are_not_offered(void **st
     toy_close(&toy);
 }
 
-static void heal_lands_late_effects_at_once_in_order_of_sending(void **state)
+UNIT_TEST(heal_lands_late_effects_at_once_in_order_of_sending)
 {
-    (void)state;
     struct toy toy;
     toy_open(&toy, &(struct link_options){.late_effect_max = HOURS(2)}, NULL, NULL, 0);
     for (uint32_t i = 0; i < 3; i++) {
@@ -439,9 +415,8 @@ static void heal_lands_late_effects_at_once_in_order_of_sending(void **state)
 
 /* --- pauses ------------------------------------------------------------------------------------ */
 
-static void a_paused_request_with_an_absolute_deadline_expires_for_certain(void **state)
+UNIT_TEST(a_paused_request_with_an_absolute_deadline_expires_for_certain)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.pause"), 0, 2);
@@ -458,9 +433,8 @@ static void a_paused_request_with_an_absolute_deadline_expires_for_certain(void 
     toy_close(&toy);
 }
 
-static void a_short_pause_lets_an_absolute_deadline_hold(void **state)
+UNIT_TEST(a_short_pause_lets_an_absolute_deadline_hold)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.pause"), 0, 1);
@@ -471,9 +445,8 @@ static void a_short_pause_lets_an_absolute_deadline_hold(void **state)
     toy_close(&toy);
 }
 
-static void a_relative_deadline_starts_when_a_paused_request_leaves(void **state)
+UNIT_TEST(a_relative_deadline_starts_when_a_paused_request_leaves)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.pause"), 0, 3);
@@ -486,9 +459,8 @@ static void a_relative_deadline_starts_when_a_paused_request_leaves(void **state
     toy_close(&toy);
 }
 
-static void nothing_reaches_or_leaves_a_paused_process(void **state)
+UNIT_TEST(nothing_reaches_or_leaves_a_paused_process)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.pause"), 1, 1);
@@ -510,9 +482,8 @@ static void nothing_reaches_or_leaves_a_paused_process(void **state)
     toy_close(&toy);
 }
 
-static void heal_ends_a_pause_and_what_it_held_back_goes_on(void **state)
+UNIT_TEST(heal_ends_a_pause_and_what_it_held_back_goes_on)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.pause"), 1, 3);
@@ -537,9 +508,8 @@ static void heal_ends_a_pause_and_what_it_held_back_goes_on(void **state)
     toy_close(&toy);
 }
 
-static void a_process_that_dies_while_paused_sends_nothing(void **state)
+UNIT_TEST(a_process_that_dies_while_paused_sends_nothing)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.pause"), 0, 1);
@@ -554,9 +524,8 @@ static void a_process_that_dies_while_paused_sends_nothing(void **state)
     toy_close(&toy);
 }
 
-static void an_absolute_deadline_that_has_passed_is_dropped_without_any_pause(void **state)
+UNIT_TEST(an_absolute_deadline_that_has_passed_is_dropped_without_any_pause)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add_by(&toy, 1, 1, 5, 0);
@@ -570,9 +539,8 @@ static void an_absolute_deadline_that_has_passed_is_dropped_without_any_pause(vo
 
 /* --- senders ----------------------------------------------------------------------------------- */
 
-static void effects_of_a_forgotten_sender_land_and_its_answers_are_dropped(void **state)
+UNIT_TEST(effects_of_a_forgotten_sender_land_and_its_answers_are_dropped)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, 1, SECONDS(10));
@@ -589,9 +557,8 @@ static void effects_of_a_forgotten_sender_land_and_its_answers_are_dropped(void 
     toy_close(&toy);
 }
 
-static void forgetting_drops_an_answer_that_is_on_its_way(void **state)
+UNIT_TEST(forgetting_drops_an_answer_that_is_on_its_way)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, 1, SECONDS(10));
@@ -606,9 +573,8 @@ static void forgetting_drops_an_answer_that_is_on_its_way(void **state)
     toy_close(&toy);
 }
 
-static void a_cancelled_call_may_take_effect_but_is_never_answered(void **state)
+UNIT_TEST(a_cancelled_call_may_take_effect_but_is_never_answered)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, 1, SECONDS(10));
@@ -634,9 +600,8 @@ static void send_again(struct toy *toy, const struct link_answer *answer)
     }
 }
 
-static void the_receiver_may_send_and_forget(void **state)
+UNIT_TEST(the_receiver_may_send_and_forget)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     toy.on_answer = send_again;
@@ -647,9 +612,8 @@ static void the_receiver_may_send_and_forget(void **state)
     toy_close(&toy);
 }
 
-static void many_senders_keep_their_calls_apart(void **state)
+UNIT_TEST(many_senders_keep_their_calls_apart)
 {
-    (void)state;
     struct toy toy;
     open_default(&toy);
     for (uint32_t i = 0; i < 60; i++) {
@@ -668,9 +632,8 @@ static void many_senders_keep_their_calls_apart(void **state)
 
 /* --- servers ----------------------------------------------------------------------------------- */
 
-static void requests_queue_for_the_servers_of_a_service(void **state)
+UNIT_TEST(requests_queue_for_the_servers_of_a_service)
 {
-    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){
@@ -689,9 +652,8 @@ static void requests_queue_for_the_servers_of_a_service(void **state)
     toy_close(&toy);
 }
 
-static void what_waits_past_the_bound_of_late_effects_never_takes_effect(void **state)
+UNIT_TEST(what_waits_past_the_bound_of_late_effects_never_takes_effect)
 {
-    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){
@@ -711,9 +673,8 @@ static void what_waits_past_the_bound_of_late_effects_never_takes_effect(void **
 }
 
 /* Goal: the bound is for what its caller has given up; who still waits gets an answer. */
-static void what_waits_within_its_deadline_is_answered_whatever_the_bound(void **state)
+UNIT_TEST(what_waits_within_its_deadline_is_answered_whatever_the_bound)
 {
-    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){.latency_least = LEG,
@@ -736,9 +697,8 @@ static void what_waits_within_its_deadline_is_answered_whatever_the_bound(void *
 
 /* Goal: where service times differ, each request takes one of them, the same in each run of a scenario,
  * and another seed deals them out otherwise. Method: requests that never wait for one another. */
-static void service_times_are_dealt_out_by_the_seed(void **state)
+UNIT_TEST(service_times_are_dealt_out_by_the_seed)
 {
-    (void)state;
     nanos taken[3][32];
     for (uint32_t round = 0; round < 3; round++) {
         struct toy toy;
@@ -771,9 +731,8 @@ static void service_times_are_dealt_out_by_the_seed(void **state)
     assert_memory_not_equal(taken[0], taken[2], sizeof(taken[0]));
 }
 
-static void without_a_limit_service_time_only_delays(void **state)
+UNIT_TEST(without_a_limit_service_time_only_delays)
 {
-    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){.latency_least = LEG, .service_time = SECONDS(4)},
@@ -823,9 +782,8 @@ static uint64_t seeded_digest(uint64_t seed, uint8_t fill, uint32_t *draws)
     return digest;
 }
 
-static void one_seed_gives_one_trace_whatever_was_in_memory(void **state)
+UNIT_TEST(one_seed_gives_one_trace_whatever_was_in_memory)
 {
-    (void)state;
     uint32_t deviations = 0;
     for (uint64_t seed = 0; seed < 100; seed++) {
         uint32_t draws[2];
@@ -839,9 +797,8 @@ static void one_seed_gives_one_trace_whatever_was_in_memory(void **state)
 
 /* Goal: a sender that brings tables of its own, as a plugin does, is served like one that shares the
  * model's. Method: copies of the tables at other addresses; the answer names the sender's. */
-static void tables_of_the_senders_own_are_known_by_name(void **state)
+UNIT_TEST(tables_of_the_senders_own_are_known_by_name)
 {
-    (void)state;
     struct toy toy;
     struct port_service service = *toy_type.service;
     struct port_method method = toy_add_method;
@@ -869,9 +826,8 @@ static void take(const struct toy *toy, struct port_envelope envelope, bool want
 }
 
 /* Goal: an envelope that no service could take is told apart before it is sent. */
-static void an_envelope_that_no_service_could_take_is_known(void **state)
+UNIT_TEST(an_envelope_that_no_service_could_take_is_known)
 {
-    (void)state;
     struct toy toy;
     const struct toy_add add = {.amount = 5};
     const struct port_method *unary = &toy_add_method;
@@ -904,58 +860,11 @@ static void an_envelope_that_no_service_could_take_is_known(void **state)
     toy_close(&toy);
 }
 
-static void marks_tell_what_was_reached(void **state)
+UNIT_TEST(marks_tell_what_was_reached)
 {
-    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_ANSWER_LOST);
     assert_true(marks_has(&toy.world->marks, MARK_LINK_ANSWER_LOST));
     assert_false(marks_has(&toy.world->marks, MARK_LINK_REQUEST_LOST));
     toy_close(&toy);
 }
-
-TEST_MAIN(link,
-          TEST(a_delivered_call_takes_effect_after_one_leg_and_answers_after_two),
-          TEST(a_call_is_noted_with_its_method_value_identity_deadline_and_wall_clock),
-          TEST(a_lost_request_has_no_effect_and_is_unknown_at_its_deadline),
-          TEST(a_lost_answer_leaves_the_effect_and_is_unknown_at_its_deadline),
-          TEST(a_refused_call_has_no_effect_and_its_code_decides_what_the_caller_knows),
-          TEST(an_ambiguous_code_comes_after_the_effect),
-          TEST(a_duplicated_call_takes_effect_twice_and_is_answered_once),
-          TEST(a_payload_in_a_block_is_handed_on_and_its_block_is_given_back),
-          TEST(a_wrapped_refusal_hides_its_code_behind_an_outer_cause),
-          TEST(an_outer_cause_may_leave_open_what_the_inner_one_settles),
-          TEST(an_outage_hits_further_calls_of_any_sender_without_a_draw),
-          TEST(heal_ends_an_outage),
-          TEST(a_definite_error_of_the_model_carries_its_detail),
-          TEST(an_ambiguous_code_of_the_model_is_unknown_to_the_caller),
-          TEST(an_answer_that_takes_longer_than_the_deadline_is_a_timeout_after_the_effect),
-          TEST(a_call_without_a_reply_times_out),
-          TEST(a_deadline_shorter_than_a_leg_times_out_before_the_effect),
-          TEST(a_call_without_a_deadline_has_the_default_one),
-          TEST(latency_classes_delay_the_effect),
-          TEST(an_arrival_just_before_the_deadline_is_answered_too_late),
-          TEST(a_late_effect_lands_within_its_bound),
-          TEST(classes_of_late_effects_that_fall_together_are_not_offered),
-          TEST(heal_lands_late_effects_at_once_in_order_of_sending),
-          TEST(a_paused_request_with_an_absolute_deadline_expires_for_certain),
-          TEST(a_short_pause_lets_an_absolute_deadline_hold),
-          TEST(a_relative_deadline_starts_when_a_paused_request_leaves),
-          TEST(nothing_reaches_or_leaves_a_paused_process),
-          TEST(heal_ends_a_pause_and_what_it_held_back_goes_on),
-          TEST(a_process_that_dies_while_paused_sends_nothing),
-          TEST(an_absolute_deadline_that_has_passed_is_dropped_without_any_pause),
-          TEST(effects_of_a_forgotten_sender_land_and_its_answers_are_dropped),
-          TEST(forgetting_drops_an_answer_that_is_on_its_way),
-          TEST(a_cancelled_call_may_take_effect_but_is_never_answered),
-          TEST(the_receiver_may_send_and_forget),
-          TEST(many_senders_keep_their_calls_apart),
-          TEST(requests_queue_for_the_servers_of_a_service),
-          TEST(what_waits_past_the_bound_of_late_effects_never_takes_effect),
-          TEST(what_waits_within_its_deadline_is_answered_whatever_the_bound),
-          TEST(service_times_are_dealt_out_by_the_seed),
-          TEST(without_a_limit_service_time_only_delays),
-          TEST(one_seed_gives_one_trace_whatever_was_in_memory),
-          TEST(tables_of_the_senders_own_are_known_by_name),
-          TEST(an_envelope_that_no_service_could_take_is_known),
-          TEST(marks_tell_what_was_reached))

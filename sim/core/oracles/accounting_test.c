@@ -24,9 +24,8 @@ static void expect(const struct kit *kit, record_id record, const char *words)
 
 /* Goal: negative control: accepted, skipped, failed at once and after acceptance, and all of it once
  * more by another attempt. */
-static void every_lawful_outcome_is_fine(void **state)
+UNIT_TEST(every_lawful_outcome_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     for (uint32_t life = 0; life < 2; life++) {
@@ -48,9 +47,8 @@ static void every_lawful_outcome_is_fine(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void a_second_outcome_is_a_violation(void **state)
+UNIT_TEST(a_second_outcome_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 1);
@@ -58,9 +56,8 @@ static void a_second_outcome_is_a_violation(void **state)
     expect(&kit, 1, "acknowledged twice");
 }
 
-static void a_drop_without_a_failure_is_a_violation(void **state)
+UNIT_TEST(a_drop_without_a_failure_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 1);
@@ -68,9 +65,8 @@ static void a_drop_without_a_failure_is_a_violation(void **state)
     expect(&kit, 1, "had not failed");
 }
 
-static void an_outcome_without_a_hand_over_is_a_violation(void **state)
+UNIT_TEST(an_outcome_without_a_hand_over_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 1);
@@ -79,9 +75,8 @@ static void an_outcome_without_a_hand_over_is_a_violation(void **state)
     expect(&kit, 1, "never received it");
 }
 
-static void handed_over_twice_is_a_violation(void **state)
+UNIT_TEST(handed_over_twice_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 1);
@@ -90,9 +85,8 @@ static void handed_over_twice_is_a_violation(void **state)
 }
 
 /* Goal: mutant m-ct-08: an outage is taken for bad content. */
-static void a_sound_record_must_not_reach_the_policy(void **state)
+UNIT_TEST(a_sound_record_must_not_reach_the_policy)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 1);
@@ -101,9 +95,8 @@ static void a_sound_record_must_not_reach_the_policy(void **state)
 }
 
 /* Goal: a poisoned record may reach the policy for its own defect only. */
-static void a_failure_that_is_none_of_content_must_not_reach_the_policy(void **state)
+UNIT_TEST(a_failure_that_is_none_of_content_must_not_reach_the_policy)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 3, 3);
@@ -112,18 +105,16 @@ static void a_failure_that_is_none_of_content_must_not_reach_the_policy(void **s
 }
 
 /* Goal: mutant m-ct-18. */
-static void nothing_to_write_must_not_be_accepted(void **state)
+UNIT_TEST(nothing_to_write_must_not_be_accepted)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 2, 2);
     expect(&kit, 2, "serializer skipped it");
 }
 
-static void a_value_must_not_be_skipped(void **state)
+UNIT_TEST(a_value_must_not_be_skipped)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 1);
@@ -131,9 +122,8 @@ static void a_value_must_not_be_skipped(void **state)
     expect(&kit, 1, "returned a value");
 }
 
-static void a_covered_record_needs_an_outcome(void **state)
+UNIT_TEST(a_covered_record_needs_an_outcome)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 1);
@@ -141,18 +131,16 @@ static void a_covered_record_needs_an_outcome(void **state)
     expect(&kit, 1, "had acknowledged it");
 }
 
-static void a_covered_record_must_have_been_handed_over(void **state)
+UNIT_TEST(a_covered_record_must_have_been_handed_over)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, NULL);
     expect(&kit, 1, "never reached a writer");
 }
 
-static void with_the_policy_is_no_outcome(void **state)
+UNIT_TEST(with_the_policy_is_no_outcome)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 4);
@@ -165,9 +153,8 @@ static void with_the_policy_is_no_outcome(void **state)
     expect(&kit, 4, "had acknowledged it");
 }
 
-static void skipped_and_stored_is_a_violation(void **state)
+UNIT_TEST(skipped_and_stored_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 2);
@@ -177,9 +164,8 @@ static void skipped_and_stored_is_a_violation(void **state)
 }
 
 /* Goal: what a replaced attempt still says is of no timeline. */
-static void a_replaced_attempt_is_not_judged(void **state)
+UNIT_TEST(a_replaced_attempt_is_not_judged)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 1);
@@ -190,9 +176,8 @@ static void a_replaced_attempt_is_not_judged(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void an_extractor_failure_needs_a_record_that_it_fails_on(void **state)
+UNIT_TEST(an_extractor_failure_needs_a_record_that_it_fails_on)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.records[4].traits = RECORD_POISON_EXTRACTOR;
@@ -205,9 +190,8 @@ static void an_extractor_failure_needs_a_record_that_it_fails_on(void **state)
 }
 
 /* Goal: a serializer that is no function of its record fails when the record comes again, never before. */
-static void a_serializer_may_fail_on_what_comes_again(void **state)
+UNIT_TEST(a_serializer_may_fail_on_what_comes_again)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.records[4].traits = RECORD_POISON_AGAIN;
@@ -224,9 +208,8 @@ static void a_serializer_may_fail_on_what_comes_again(void **state)
 }
 
 /* Goal: no way back from an outcome. */
-static void a_failed_record_is_not_accepted_later(void **state)
+UNIT_TEST(a_failed_record_is_not_accepted_later)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 3);
@@ -235,9 +218,8 @@ static void a_failed_record_is_not_accepted_later(void **state)
     expect(&kit, 3, "acknowledged twice");
 }
 
-static void a_skipped_record_is_not_dropped_later(void **state)
+UNIT_TEST(a_skipped_record_is_not_dropped_later)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 2);
@@ -247,9 +229,8 @@ static void a_skipped_record_is_not_dropped_later(void **state)
 }
 
 /* Goal: what a replaced attempt is still handed, and says, changes nothing for its successor. */
-static void a_replaced_attempt_changes_nothing(void **state)
+UNIT_TEST(a_replaced_attempt_changes_nothing)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_restart(&kit, 0);
@@ -264,9 +245,8 @@ static void a_replaced_attempt_changes_nothing(void **state)
 
 /* Goal: content does not tell which of equal payloads was stored, and an unfinished run owes no
  * account. */
-static void skipped_and_stored_is_judged_where_it_can_be(void **state)
+UNIT_TEST(skipped_and_stored_is_judged_where_it_can_be)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 2);
@@ -284,9 +264,8 @@ static void skipped_and_stored_is_judged_where_it_can_be(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void the_last_record_is_judged_at_the_end(void **state)
+UNIT_TEST(the_last_record_is_judged_at_the_end)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.records[KIT_RECORDS - 1].traits = RECORD_SKIPPED;
@@ -295,26 +274,3 @@ static void the_last_record_is_judged_at_the_end(void **state)
     kit_deliver(&kit, KIT_RECORDS, 0, 12);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
 }
-
-TEST_MAIN(oracle_accounting,
-          TEST(every_lawful_outcome_is_fine),
-          TEST(a_second_outcome_is_a_violation),
-          TEST(a_drop_without_a_failure_is_a_violation),
-          TEST(an_outcome_without_a_hand_over_is_a_violation),
-          TEST(handed_over_twice_is_a_violation),
-          TEST(a_sound_record_must_not_reach_the_policy),
-          TEST(a_failure_that_is_none_of_content_must_not_reach_the_policy),
-          TEST(nothing_to_write_must_not_be_accepted),
-          TEST(a_value_must_not_be_skipped),
-          TEST(a_covered_record_needs_an_outcome),
-          TEST(a_covered_record_must_have_been_handed_over),
-          TEST(with_the_policy_is_no_outcome),
-          TEST(skipped_and_stored_is_a_violation),
-          TEST(a_replaced_attempt_is_not_judged),
-          TEST(an_extractor_failure_needs_a_record_that_it_fails_on),
-          cmocka_unit_test(a_serializer_may_fail_on_what_comes_again),
-          TEST(a_failed_record_is_not_accepted_later),
-          TEST(a_skipped_record_is_not_dropped_later),
-          TEST(a_replaced_attempt_changes_nothing),
-          TEST(skipped_and_stored_is_judged_where_it_can_be),
-          TEST(the_last_record_is_judged_at_the_end))

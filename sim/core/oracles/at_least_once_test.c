@@ -12,9 +12,8 @@ static void prepare(struct kit *kit, bool staged)
     kit_start(kit);
 }
 
-static void covered_records_with_effects_are_kept(void **state)
+UNIT_TEST(covered_records_with_effects_are_kept)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_accept(&kit, 1, 2);
@@ -25,9 +24,8 @@ static void covered_records_with_effects_are_kept(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_OK);
 }
 
-static void a_covered_record_without_an_effect_is_lost(void **state)
+UNIT_TEST(a_covered_record_without_an_effect_is_lost)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_accept(&kit, 1, 2);
@@ -57,9 +55,8 @@ static void prepare_stored_row(struct kit *kit)
     kit_checkpoint(kit, 1, NULL);
 }
 
-static void a_record_that_a_real_client_deletes_is_lost(void **state)
+UNIT_TEST(a_record_that_a_real_client_deletes_is_lost)
 {
-    (void)state;
     struct kit kit;
     for (int is_like_a_write = 0; is_like_a_write <= 1; is_like_a_write++) {
         prepare_stored_row(&kit);
@@ -69,9 +66,8 @@ static void a_record_that_a_real_client_deletes_is_lost(void **state)
     }
 }
 
-static void a_deleted_record_may_come_back_or_have_another_copy(void **state)
+UNIT_TEST(a_deleted_record_may_come_back_or_have_another_copy)
 {
-    (void)state;
     struct kit kit;
     prepare_stored_row(&kit);
     delete_row(&kit, 1, 11, false);
@@ -90,9 +86,8 @@ static void a_deleted_record_may_come_back_or_have_another_copy(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_OK);
 }
 
-static void a_record_that_nothing_covers_is_not_lost(void **state)
+UNIT_TEST(a_record_that_nothing_covers_is_not_lost)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_accept(&kit, 1, 2);
@@ -100,9 +95,8 @@ static void a_record_that_nothing_covers_is_not_lost(void **state)
 }
 
 /* Goal: without checkpoints, finished work owes all records (EA-1). */
-static void finished_work_owes_every_record(void **state)
+UNIT_TEST(finished_work_owes_every_record)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_accept(&kit, 1, KIT_RECORDS);
@@ -114,9 +108,8 @@ static void finished_work_owes_every_record(void **state)
 }
 
 /* Goal: what the policy took care of in the surviving timeline is no loss. */
-static void dropped_records_are_not_lost(void **state)
+UNIT_TEST(dropped_records_are_not_lost)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_host(&kit, HOST_RECORD, 1);
@@ -129,9 +122,8 @@ static void dropped_records_are_not_lost(void **state)
 }
 
 /* Goal: mutants m-cs-08, m-cs-10: finalised without an effect, and the job is green or failed. */
-static void a_finalised_envelope_without_an_effect_is_a_loss(void **state)
+UNIT_TEST(a_finalised_envelope_without_an_effect_is_a_loss)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_accept(&kit, 1, 1);
@@ -144,9 +136,8 @@ static void a_finalised_envelope_without_an_effect_is_a_loss(void **state)
 }
 
 /* Goal: negative control: an effect of an earlier attempt counts for a finalised envelope. */
-static void an_envelope_that_was_created_before_is_kept(void **state)
+UNIT_TEST(an_envelope_that_was_created_before_is_kept)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_accept(&kit, 1, 1);
@@ -162,9 +153,8 @@ static void an_envelope_that_was_created_before_is_kept(void **state)
 }
 
 /* Goal: a job that fails for good has lost its envelopes, unless the scenario grants the excuse. */
-static void a_failed_job_owes_its_envelopes(void **state)
+UNIT_TEST(a_failed_job_owes_its_envelopes)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit.facts.stop_reasons = UINT64_C(1) << SINK_REASON_EXPIRED;
@@ -175,9 +165,8 @@ static void a_failed_job_owes_its_envelopes(void **state)
 }
 
 /* Goal: a reader class sees the record, not its creation. */
-static void effects_are_those_of_the_reader_class(void **state)
+UNIT_TEST(effects_are_those_of_the_reader_class)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit.facts.reader_class = 2;
@@ -191,9 +180,8 @@ static void effects_are_those_of_the_reader_class(void **state)
 }
 
 /* Goal: an envelope that was given up before any checkpoint covers its record. */
-static void a_finalised_envelope_is_owed_even_if_uncovered(void **state)
+UNIT_TEST(a_finalised_envelope_is_owed_even_if_uncovered)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_accept(&kit, 1, 1);
@@ -202,9 +190,8 @@ static void a_finalised_envelope_is_owed_even_if_uncovered(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
 }
 
-static void a_replacement_is_an_effect(void **state)
+UNIT_TEST(a_replacement_is_an_effect)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_accept(&kit, 1, 1);
@@ -214,9 +201,8 @@ static void a_replacement_is_an_effect(void **state)
 }
 
 /* Goal: what another class sees, or what is visible of nothing, is no effect. */
-static void another_class_is_no_effect(void **state)
+UNIT_TEST(another_class_is_no_effect)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit.facts.reader_class = 2;
@@ -226,19 +212,3 @@ static void another_class_is_no_effect(void **state)
     kit_checkpoint(&kit, 1, NULL);
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
 }
-
-TEST_MAIN(oracle_at_least_once,
-          TEST(covered_records_with_effects_are_kept),
-          TEST(a_covered_record_without_an_effect_is_lost),
-          TEST(a_record_that_a_real_client_deletes_is_lost),
-          TEST(a_deleted_record_may_come_back_or_have_another_copy),
-          TEST(a_record_that_nothing_covers_is_not_lost),
-          TEST(finished_work_owes_every_record),
-          TEST(dropped_records_are_not_lost),
-          TEST(a_finalised_envelope_without_an_effect_is_a_loss),
-          TEST(an_envelope_that_was_created_before_is_kept),
-          TEST(a_failed_job_owes_its_envelopes),
-          TEST(effects_are_those_of_the_reader_class),
-          TEST(a_finalised_envelope_is_owed_even_if_uncovered),
-          TEST(a_replacement_is_an_effect),
-          TEST(another_class_is_no_effect))

@@ -21,9 +21,8 @@ static void show(struct kit *kit, record_id record)
     kit_effect(kit, WORLD_CREATED, record, record, 0);
 }
 
-static void parts_that_come_in_one_event_are_together(void **state)
+UNIT_TEST(parts_that_come_in_one_event_are_together)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_effect(&kit, WORLD_CREATED, 1, 1, 0);
@@ -36,9 +35,8 @@ static void parts_that_come_in_one_event_are_together(void **state)
 }
 
 /* Goal: no time has to pass between the two for a reader to come between them. */
-static void a_part_that_comes_later_is_a_violation(void **state)
+UNIT_TEST(a_part_that_comes_later_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     show(&kit, 1);
@@ -49,9 +47,8 @@ static void a_part_that_comes_later_is_a_violation(void **state)
     assert_int_equal(kit_finding(&kit)->subject_kind, SUBJECT_CHECKPOINT);
 }
 
-static void two_commits_are_two(void **state)
+UNIT_TEST(two_commits_are_two)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     show(&kit, 1);
@@ -59,9 +56,8 @@ static void two_commits_are_two(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_FAILED), VERDICT_OK);
 }
 
-static void a_part_that_is_seen_again_is_no_other(void **state)
+UNIT_TEST(a_part_that_is_seen_again_is_no_other)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     show(&kit, 1);
@@ -69,19 +65,11 @@ static void a_part_that_is_seen_again_is_no_other(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void what_no_checkpoint_covers_is_no_part(void **state)
+UNIT_TEST(what_no_checkpoint_covers_is_no_part)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     show(&kit, 5);
     show(&kit, 6);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
-
-TEST_MAIN(oracle_atomic_visibility,
-          TEST(parts_that_come_in_one_event_are_together),
-          TEST(a_part_that_comes_later_is_a_violation),
-          TEST(two_commits_are_two),
-          TEST(a_part_that_is_seen_again_is_no_other),
-          TEST(what_no_checkpoint_covers_is_no_part))

@@ -16,9 +16,8 @@ static void end_half(struct kit *kit, enum journal_kind kind)
     (void)kit_note(kit, (struct journal_entry){.kind = (uint8_t)kind, .lane = kit_committer});
 }
 
-static void a_new_attempt_may_send_where_the_old_one_ended(void **state)
+UNIT_TEST(a_new_attempt_may_send_where_the_old_one_ended)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_answer(&kit, kit_send(&kit, kit_committer, 1));
@@ -30,9 +29,8 @@ static void a_new_attempt_may_send_where_the_old_one_ended(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void a_zombie_may_outlive_many_attempts(void **state)
+UNIT_TEST(a_zombie_may_outlive_many_attempts)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     for (uint32_t restart = 0; restart < 64; restart++) {
@@ -48,9 +46,8 @@ static void a_zombie_may_outlive_many_attempts(void **state)
 }
 
 /* Goal: the end of the successor in its place does not end a replaced attempt that still runs. */
-static void a_replaced_attempt_that_runs_on_may_send(void **state)
+UNIT_TEST(a_replaced_attempt_that_runs_on_may_send)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_restart(&kit, 0);
@@ -63,9 +60,8 @@ static void a_replaced_attempt_that_runs_on_may_send(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void many_attempts_are_told_apart(void **state)
+UNIT_TEST(many_attempts_are_told_apart)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     for (uint32_t attempt = 0; attempt < 70; attempt++) {
@@ -76,9 +72,8 @@ static void many_attempts_are_told_apart(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void a_send_after_the_end_is_a_violation(void **state)
+UNIT_TEST(a_send_after_the_end_is_a_violation)
 {
-    (void)state;
     const enum journal_kind ends[] = {HOST_CLOSE, HOST_CLOSED, HOST_CRASHED};
     for (size_t index = 0; index < ARRAY_COUNT(ends); index++) {
         struct kit kit;
@@ -92,9 +87,8 @@ static void a_send_after_the_end_is_a_violation(void **state)
 }
 
 /* Goal: the engine drops the send and leaves a note, which must do. */
-static void a_send_that_the_host_drops_counts(void **state)
+UNIT_TEST(a_send_that_the_host_drops_counts)
 {
-    (void)state;
     const enum contract_rule rules[] = {CONTRACT_SEND_AFTER_CLOSE, CONTRACT_SEND_AFTER_CLOSED};
     for (size_t index = 0; index < ARRAY_COUNT(rules); index++) {
         struct kit kit;
@@ -123,16 +117,14 @@ static enum verdict old_request_lands_after_new_one(bool token)
     return kit_verdict(&kit);
 }
 
-static void a_token_fences_what_was_sent_before(void **state)
+UNIT_TEST(a_token_fences_what_was_sent_before)
 {
-    (void)state;
     assert_int_equal(old_request_lands_after_new_one(false), VERDICT_OK);
     assert_int_equal(old_request_lands_after_new_one(true), VERDICT_VIOLATION);
 }
 
-static void an_old_request_that_lands_first_is_fine(void **state)
+UNIT_TEST(an_old_request_that_lands_first_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     const uint32_t old = kit_send(&kit, kit_committer, 1);
@@ -141,13 +133,3 @@ static void an_old_request_that_lands_first_is_fine(void **state)
     kit_effect(&kit, WORLD_CREATED, 2, 2, kit_send(&kit, kit_committer, 2));
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
-
-TEST_MAIN(oracle_attempt_fenced,
-          TEST(a_new_attempt_may_send_where_the_old_one_ended),
-          TEST(a_zombie_may_outlive_many_attempts),
-          TEST(a_replaced_attempt_that_runs_on_may_send),
-          TEST(many_attempts_are_told_apart),
-          TEST(a_send_after_the_end_is_a_violation),
-          TEST(a_send_that_the_host_drops_counts),
-          TEST(a_token_fences_what_was_sent_before),
-          TEST(an_old_request_that_lands_first_is_fine))

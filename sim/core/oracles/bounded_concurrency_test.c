@@ -11,9 +11,8 @@ static void prepare(struct kit *kit)
     kit_start(kit);
 }
 
-static void as_many_as_the_cap_are_fine(void **state)
+UNIT_TEST(as_many_as_the_cap_are_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     for (uint32_t round = 0; round < 5; round++) {
@@ -26,9 +25,8 @@ static void as_many_as_the_cap_are_fine(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void one_more_is_a_violation(void **state)
+UNIT_TEST(one_more_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     (void)kit_send(&kit, kit_writer, 0);
@@ -40,9 +38,8 @@ static void one_more_is_a_violation(void **state)
 }
 
 /* Goal: a lost attempt's requests do not count for its successor, nor its answers. */
-static void attempts_are_counted_apart(void **state)
+UNIT_TEST(attempts_are_counted_apart)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t lost = kit_send(&kit, kit_writer, 0);
@@ -56,9 +53,8 @@ static void attempts_are_counted_apart(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void the_policy_and_unbounded_sinks_are_not_judged(void **state)
+UNIT_TEST(the_policy_and_unbounded_sinks_are_not_judged)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     for (uint32_t count = 0; count < 5; count++) {
@@ -72,9 +68,3 @@ static void the_policy_and_unbounded_sinks_are_not_judged(void **state)
     }
     assert_int_equal(kit_verdict(&kit), VERDICT_NOT_JUDGED);
 }
-
-TEST_MAIN(oracle_bounded_concurrency,
-          TEST(as_many_as_the_cap_are_fine),
-          TEST(one_more_is_a_violation),
-          TEST(attempts_are_counted_apart),
-          TEST(the_policy_and_unbounded_sinks_are_not_judged))

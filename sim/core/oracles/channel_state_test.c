@@ -47,9 +47,8 @@ complete(struct kit *kit, uint32_t covered, const record_id *in_flight, uint64_t
 
 static const record_id none[] = {0};
 
-static void what_is_overtaken_and_stored_is_fine(void **state)
+UNIT_TEST(what_is_overtaken_and_stored_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -70,9 +69,8 @@ static void what_is_overtaken_and_stored_is_fine(void **state)
     assert_true(kit_is_marked(&kit, MARK_JUDGE_IN_FLIGHT_RESTORED));
 }
 
-static void what_is_overtaken_and_not_stored_is_a_violation(void **state)
+UNIT_TEST(what_is_overtaken_and_not_stored_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -83,9 +81,8 @@ static void what_is_overtaken_and_not_stored_is_a_violation(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
-static void channel_state_that_a_restore_forgets_is_a_violation(void **state)
+UNIT_TEST(channel_state_that_a_restore_forgets_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -100,9 +97,8 @@ static void channel_state_that_a_restore_forgets_is_a_violation(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
-static void a_record_in_the_state_and_in_the_channels_is_a_violation(void **state)
+UNIT_TEST(a_record_in_the_state_and_in_the_channels_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 3);
@@ -113,9 +109,8 @@ static void a_record_in_the_state_and_in_the_channels_is_a_violation(void **stat
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
-static void channel_state_beyond_the_position_is_a_violation(void **state)
+UNIT_TEST(channel_state_beyond_the_position_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -126,9 +121,8 @@ static void channel_state_beyond_the_position_is_a_violation(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
-static void restored_channel_state_behind_other_input_is_a_violation(void **state)
+UNIT_TEST(restored_channel_state_behind_other_input_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -143,9 +137,8 @@ static void restored_channel_state_behind_other_input_is_a_violation(void **stat
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
-static void bytes_that_do_not_grow_are_a_violation(void **state)
+UNIT_TEST(bytes_that_do_not_grow_are_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -157,9 +150,8 @@ static void bytes_that_do_not_grow_are_a_violation(void **state)
 }
 
 /* Goal: what nobody can hand over is not asked for. */
-static void gone_records_and_own_positions_are_not_judged(void **state)
+UNIT_TEST(gone_records_and_own_positions_are_not_judged)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD_GONE, 1);
@@ -178,13 +170,3 @@ static void gone_records_and_own_positions_are_not_judged(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
     assert_int_equal(kit_finding(&kit)->subject, 2);
 }
-
-TEST_MAIN(oracle_channel_state,
-          TEST(what_is_overtaken_and_stored_is_fine),
-          TEST(what_is_overtaken_and_not_stored_is_a_violation),
-          TEST(channel_state_that_a_restore_forgets_is_a_violation),
-          TEST(a_record_in_the_state_and_in_the_channels_is_a_violation),
-          TEST(channel_state_beyond_the_position_is_a_violation),
-          TEST(restored_channel_state_behind_other_input_is_a_violation),
-          TEST(bytes_that_do_not_grow_are_a_violation),
-          TEST(gone_records_and_own_positions_are_not_judged))

@@ -11,9 +11,8 @@ static void prepare(struct kit *kit, bool staged)
 }
 
 /* Goal: an effect before the completion is enough, from any attempt, even if it has gone since. */
-static void acknowledged_records_are_durable(void **state)
+UNIT_TEST(acknowledged_records_are_durable)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_start(&kit);
@@ -28,9 +27,8 @@ static void acknowledged_records_are_durable(void **state)
 }
 
 /* Goal: mutant m-ct-01: a parked retry is left behind, and the effect comes after the completion. */
-static void a_record_that_is_stored_later_is_not_durable(void **state)
+UNIT_TEST(a_record_that_is_stored_later_is_not_durable)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_start(&kit);
@@ -44,9 +42,8 @@ static void a_record_that_is_stored_later_is_not_durable(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
 }
 
-static void skipped_and_dropped_records_are_not_owed(void **state)
+UNIT_TEST(skipped_and_dropped_records_are_not_owed)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_start(&kit);
@@ -60,9 +57,8 @@ static void skipped_and_dropped_records_are_not_owed(void **state)
 }
 
 /* Goal: with the policy is not taken care of by it. */
-static void a_failed_record_that_is_not_dropped_yet_is_owed(void **state)
+UNIT_TEST(a_failed_record_that_is_not_dropped_yet_is_owed)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_start(&kit);
@@ -72,9 +68,8 @@ static void a_failed_record_that_is_not_dropped_yet_is_owed(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void a_record_beyond_the_checkpoint_is_not_owed(void **state)
+UNIT_TEST(a_record_beyond_the_checkpoint_is_not_owed)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_start(&kit);
@@ -85,9 +80,8 @@ static void a_record_beyond_the_checkpoint_is_not_owed(void **state)
 }
 
 /* Goal: negative control ST-1: a staged sink has no effect yet, and holds the envelope. */
-static void an_envelope_in_the_checkpoint_is_durable(void **state)
+UNIT_TEST(an_envelope_in_the_checkpoint_is_durable)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_start(&kit);
@@ -98,9 +92,8 @@ static void an_envelope_in_the_checkpoint_is_durable(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void an_envelope_missing_from_the_checkpoint_is_not_durable(void **state)
+UNIT_TEST(an_envelope_missing_from_the_checkpoint_is_not_durable)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_start(&kit);
@@ -113,9 +106,8 @@ static void an_envelope_missing_from_the_checkpoint_is_not_durable(void **state)
 }
 
 /* Goal: an envelope in an older checkpoint only is lost with it; the new one must hold it. */
-static void an_older_checkpoint_does_not_make_a_later_one_durable(void **state)
+UNIT_TEST(an_older_checkpoint_does_not_make_a_later_one_durable)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_start(&kit);
@@ -129,9 +121,8 @@ static void an_older_checkpoint_does_not_make_a_later_one_durable(void **state)
 
 /* Goal: an envelope may stage several records, and one must for each cut. Method: it is held twice, and the
  * second time nothing was staged for what is covered newly. */
-static void an_envelope_of_several_records_holds_those_of_its_cut(void **state)
+UNIT_TEST(an_envelope_of_several_records_holds_those_of_its_cut)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_start(&kit);
@@ -145,9 +136,8 @@ static void an_envelope_of_several_records_holds_those_of_its_cut(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
-static void a_record_that_overtook_the_barrier_is_in_the_earlier_committable(void **state)
+UNIT_TEST(a_record_that_overtook_the_barrier_is_in_the_earlier_committable)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_start(&kit);
@@ -158,9 +148,8 @@ static void a_record_that_overtook_the_barrier_is_in_the_earlier_committable(voi
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void a_replayed_record_of_a_committed_batch_may_appear_later(void **state)
+UNIT_TEST(a_replayed_record_of_a_committed_batch_may_appear_later)
 {
-    (void)state;
     for (uint32_t appears = 0; appears < 2; appears++) {
         struct kit kit;
         prepare(&kit, true);
@@ -179,9 +168,8 @@ static void a_replayed_record_of_a_committed_batch_may_appear_later(void **state
 }
 
 /* Goal: equal payloads are counted: the service's content does not say which of them it holds. */
-static void equal_payloads_are_counted(void **state)
+UNIT_TEST(equal_payloads_are_counted)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit.log.equal_payloads = true;
@@ -196,9 +184,8 @@ static void equal_payloads_are_counted(void **state)
 }
 
 /* Goal: of two equal payloads one was skipped, so one effect is enough. */
-static void a_skipped_one_of_equal_payload_is_not_owed(void **state)
+UNIT_TEST(a_skipped_one_of_equal_payload_is_not_owed)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit.log.equal_payloads = true;
@@ -211,18 +198,3 @@ static void a_skipped_one_of_equal_payload_is_not_owed(void **state)
     kit_checkpoint(&kit, 2, NULL);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
-
-TEST_MAIN(oracle_checkpoint_durable,
-          TEST(acknowledged_records_are_durable),
-          TEST(a_record_that_is_stored_later_is_not_durable),
-          TEST(skipped_and_dropped_records_are_not_owed),
-          TEST(a_failed_record_that_is_not_dropped_yet_is_owed),
-          TEST(a_record_beyond_the_checkpoint_is_not_owed),
-          TEST(an_envelope_in_the_checkpoint_is_durable),
-          TEST(an_envelope_missing_from_the_checkpoint_is_not_durable),
-          TEST(an_older_checkpoint_does_not_make_a_later_one_durable),
-          TEST(an_envelope_of_several_records_holds_those_of_its_cut),
-          TEST(a_record_that_overtook_the_barrier_is_in_the_earlier_committable),
-          TEST(a_replayed_record_of_a_committed_batch_may_appear_later),
-          TEST(equal_payloads_are_counted),
-          TEST(a_skipped_one_of_equal_payload_is_not_owed))

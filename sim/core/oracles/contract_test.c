@@ -4,9 +4,8 @@
 #include "sim/core/ledger/oracle_testkit.h"
 #include "sinks/base/test.h"
 
-static void a_broken_rule_is_a_violation(void **state)
+UNIT_TEST(a_broken_rule_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_contract);
     kit_start(&kit);
@@ -21,9 +20,8 @@ static void a_broken_rule_is_a_violation(void **state)
 }
 
 /* Goal: memory that is still out shows when the run is disposed of, after its end. */
-static void a_leak_after_the_end_is_a_violation(void **state)
+UNIT_TEST(a_leak_after_the_end_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_contract);
     kit_start(&kit);
@@ -32,9 +30,8 @@ static void a_leak_after_the_end_is_a_violation(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void only_a_hosted_sink_may_write_at_the_snapshot_after_the_end(void **state)
+UNIT_TEST(only_a_hosted_sink_may_write_at_the_snapshot_after_the_end)
 {
-    (void)state;
     for (int is_hosted = 0; is_hosted < 2; is_hosted++) {
         struct kit kit;
         kit_init(&kit, &oracle_contract);
@@ -47,8 +44,3 @@ static void only_a_hosted_sink_may_write_at_the_snapshot_after_the_end(void **st
         assert_int_equal(kit_verdict(&kit), is_hosted ? VERDICT_OK : VERDICT_VIOLATION);
     }
 }
-
-TEST_MAIN(oracle_contract,
-          TEST(only_a_hosted_sink_may_write_at_the_snapshot_after_the_end),
-          TEST(a_broken_rule_is_a_violation),
-          TEST(a_leak_after_the_end_is_a_violation))

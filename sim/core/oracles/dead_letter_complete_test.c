@@ -14,9 +14,8 @@ static void prepare(struct kit *kit)
     kit_fail_record(kit, 1, SINK_REASON_REJECTED);
 }
 
-static void a_letter_before_the_completion_is_fine(void **state)
+UNIT_TEST(a_letter_before_the_completion_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_letter(&kit, 1);
@@ -27,9 +26,8 @@ static void a_letter_before_the_completion_is_fine(void **state)
 }
 
 /* Goal: mutant m-ct-11: the letter comes after the completion. */
-static void a_letter_after_the_completion_is_too_late(void **state)
+UNIT_TEST(a_letter_after_the_completion_is_too_late)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_DROPPED, 1);
@@ -39,18 +37,16 @@ static void a_letter_after_the_completion_is_too_late(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 1);
 }
 
-static void a_failed_record_needs_its_letter_before_it_is_dropped(void **state)
+UNIT_TEST(a_failed_record_needs_its_letter_before_it_is_dropped)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, NULL);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void a_letter_of_another_record_does_not_count(void **state)
+UNIT_TEST(a_letter_of_another_record_does_not_count)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_letter(&kit, 2);
@@ -59,9 +55,8 @@ static void a_letter_of_another_record_does_not_count(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void an_uncovered_record_needs_no_letter(void **state)
+UNIT_TEST(an_uncovered_record_needs_no_letter)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_DROPPED, 1);
@@ -70,9 +65,8 @@ static void an_uncovered_record_needs_no_letter(void **state)
 }
 
 /* Goal: the record was rolled back and is stored by the surviving timeline. */
-static void a_record_that_survives_otherwise_needs_no_letter(void **state)
+UNIT_TEST(a_record_that_survives_otherwise_needs_no_letter)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_DROPPED, 1);
@@ -82,9 +76,8 @@ static void a_record_that_survives_otherwise_needs_no_letter(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void other_policies_are_not_judged(void **state)
+UNIT_TEST(other_policies_are_not_judged)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_dead_letter_complete);
     kit.facts.policy = SINK_POLICY_DROP;
@@ -121,9 +114,8 @@ static enum verdict after_letters(record_id first, record_id second, bool has_ch
     return kit_end(&kit, RUN_END_COMPLETE);
 }
 
-static void the_bad_records_of_a_real_client_and_no_others_need_a_letter(void **state)
+UNIT_TEST(the_bad_records_of_a_real_client_and_no_others_need_a_letter)
 {
-    (void)state;
     assert_int_equal(after_letters(1, 2, false), VERDICT_OK);
     assert_int_equal(after_letters(1, 1, true), VERDICT_OK);
     assert_int_equal(after_letters(1, 1, false), VERDICT_VIOLATION);
@@ -131,20 +123,8 @@ static void the_bad_records_of_a_real_client_and_no_others_need_a_letter(void **
     assert_int_equal(after_letters(1, 3, true), VERDICT_VIOLATION);
 }
 
-static void a_letter_that_names_no_record_stands_for_one(void **state)
+UNIT_TEST(a_letter_that_names_no_record_stands_for_one)
 {
-    (void)state;
     assert_int_equal(after_letters(0, 2, false), VERDICT_OK);
     assert_int_equal(after_letters(0, 0, false), VERDICT_VIOLATION);
 }
-
-TEST_MAIN(oracle_dead_letter_complete,
-          TEST(the_bad_records_of_a_real_client_and_no_others_need_a_letter),
-          TEST(a_letter_that_names_no_record_stands_for_one),
-          TEST(a_letter_before_the_completion_is_fine),
-          TEST(a_letter_after_the_completion_is_too_late),
-          TEST(a_failed_record_needs_its_letter_before_it_is_dropped),
-          TEST(a_letter_of_another_record_does_not_count),
-          TEST(an_uncovered_record_needs_no_letter),
-          TEST(a_record_that_survives_otherwise_needs_no_letter),
-          TEST(other_policies_are_not_judged))

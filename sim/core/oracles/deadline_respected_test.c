@@ -36,9 +36,8 @@ static void send_with(struct kit *kit, int64_t skew, nanos deadline)
                    });
 }
 
-static void before_the_deadline_is_fine(void **state)
+UNIT_TEST(before_the_deadline_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(100) - 1);
@@ -46,9 +45,8 @@ static void before_the_deadline_is_fine(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void at_the_deadline_is_too_late(void **state)
+UNIT_TEST(at_the_deadline_is_too_late)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(100));
@@ -58,9 +56,8 @@ static void at_the_deadline_is_too_late(void **state)
 }
 
 /* Goal: negative control: a clock that is behind within the allowance. */
-static void a_slow_clock_within_the_allowance_is_fine(void **state)
+UNIT_TEST(a_slow_clock_within_the_allowance_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(110) - 1);
@@ -68,9 +65,8 @@ static void a_slow_clock_within_the_allowance_is_fine(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void a_slow_clock_beyond_the_allowance_is_too_late(void **state)
+UNIT_TEST(a_slow_clock_beyond_the_allowance_is_too_late)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(110));
@@ -80,9 +76,8 @@ static void a_slow_clock_beyond_the_allowance_is_too_late(void **state)
 
 /* Goal: mutant m-cs-04: what counts is the staging that the journal saw; a refreshed deadline in the
  * state would need other bytes, and a looser one in the sink does not show here at all. */
-static void a_restore_does_not_refresh_the_origin(void **state)
+UNIT_TEST(a_restore_does_not_refresh_the_origin)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(105));
@@ -94,9 +89,8 @@ static void a_restore_does_not_refresh_the_origin(void **state)
 }
 
 /* Goal: mutant m-cs-07: checked in time, paused, and the relative deadline starts after the pause. */
-static void a_pause_with_a_relative_deadline_is_too_late(void **state)
+UNIT_TEST(a_pause_with_a_relative_deadline_is_too_late)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(99));
@@ -106,9 +100,8 @@ static void a_pause_with_a_relative_deadline_is_too_late(void **state)
 }
 
 /* Goal: negative control: the client drops it, for its absolute deadline passed during the pause. */
-static void a_pause_past_an_absolute_deadline_is_fine(void **state)
+UNIT_TEST(a_pause_past_an_absolute_deadline_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(99));
@@ -118,9 +111,8 @@ static void a_pause_past_an_absolute_deadline_is_fine(void **state)
 }
 
 /* Goal: a request whose own deadline lies beyond retention may land after it, pause or not. */
-static void a_request_that_may_land_too_late_is_a_violation(void **state)
+UNIT_TEST(a_request_that_may_land_too_late_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(99));
@@ -129,9 +121,8 @@ static void a_request_that_may_land_too_late_is_a_violation(void **state)
 }
 
 /* Goal: create-anyway is another claim's. */
-static void a_policy_that_sends_anyway_is_not_judged(void **state)
+UNIT_TEST(a_policy_that_sends_anyway_is_not_judged)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_deadline_respected);
     kit.facts.staged = true;
@@ -142,9 +133,8 @@ static void a_policy_that_sends_anyway_is_not_judged(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_NOT_JUDGED);
 }
 
-static void requests_without_an_envelope_are_not_judged(void **state)
+UNIT_TEST(requests_without_an_envelope_are_not_judged)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(500));
@@ -153,9 +143,8 @@ static void requests_without_an_envelope_are_not_judged(void **state)
 }
 
 /* Goal: the true bound of the check stands by itself: a request without a deadline of its own. */
-static void the_true_bound_is_exact(void **state)
+UNIT_TEST(the_true_bound_is_exact)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(110) - 1);
@@ -167,9 +156,8 @@ static void the_true_bound_is_exact(void **state)
 }
 
 /* Goal: a pause may add less than the request timeout. */
-static void the_bound_of_leaving_is_exact(void **state)
+UNIT_TEST(the_bound_of_leaving_is_exact)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(99));
@@ -182,9 +170,8 @@ static void the_bound_of_leaving_is_exact(void **state)
 }
 
 /* Goal: negative control: the deadline passes at the very end of the pause. */
-static void a_pause_up_to_an_absolute_deadline_is_fine(void **state)
+UNIT_TEST(a_pause_up_to_an_absolute_deadline_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(99));
@@ -193,9 +180,8 @@ static void a_pause_up_to_an_absolute_deadline_is_fine(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void the_bound_of_landing_is_exact(void **state)
+UNIT_TEST(the_bound_of_landing_is_exact)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(99));
@@ -207,9 +193,8 @@ static void the_bound_of_landing_is_exact(void **state)
 }
 
 /* Goal: what the scenario does not know is not judged: no request timeout, no window. */
-static void unknown_bounds_are_not_judged(void **state)
+UNIT_TEST(unknown_bounds_are_not_judged)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.request_timeout = 0;
@@ -220,20 +205,3 @@ static void unknown_bounds_are_not_judged(void **state)
     send_with(&kit, 0, SECONDS(500));
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
-
-TEST_MAIN(oracle_deadline_respected,
-          TEST(before_the_deadline_is_fine),
-          TEST(at_the_deadline_is_too_late),
-          TEST(a_slow_clock_within_the_allowance_is_fine),
-          TEST(a_slow_clock_beyond_the_allowance_is_too_late),
-          TEST(a_restore_does_not_refresh_the_origin),
-          TEST(a_pause_with_a_relative_deadline_is_too_late),
-          TEST(a_pause_past_an_absolute_deadline_is_fine),
-          TEST(a_request_that_may_land_too_late_is_a_violation),
-          TEST(a_policy_that_sends_anyway_is_not_judged),
-          TEST(requests_without_an_envelope_are_not_judged),
-          TEST(the_true_bound_is_exact),
-          TEST(the_bound_of_leaving_is_exact),
-          TEST(a_pause_up_to_an_absolute_deadline_is_fine),
-          TEST(the_bound_of_landing_is_exact),
-          TEST(unknown_bounds_are_not_judged))

@@ -11,9 +11,8 @@ static void prepare(struct kit *kit)
     kit_accept(kit, 1, 2);
 }
 
-static void one_creation_each_is_fine(void **state)
+UNIT_TEST(one_creation_each_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 11);
@@ -22,9 +21,8 @@ static void one_creation_each_is_fine(void **state)
 }
 
 /* Goal: negative control CT-AL-6: two answers are no two tasks; a refused repeat is none either. */
-static void two_answers_are_not_two_effects(void **state)
+UNIT_TEST(two_answers_are_not_two_effects)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 11);
@@ -35,9 +33,8 @@ static void two_answers_are_not_two_effects(void **state)
 }
 
 /* Goal: mutants m-ct-02, m-ct-05: another name for the same record. */
-static void a_second_resource_is_a_second_effect(void **state)
+UNIT_TEST(a_second_resource_is_a_second_effect)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 11);
@@ -47,9 +44,8 @@ static void a_second_resource_is_a_second_effect(void **state)
 }
 
 /* Goal: a name that was released and taken again (CT-AL-4); by default nothing excuses it. */
-static void a_second_generation_is_a_second_effect(void **state)
+UNIT_TEST(a_second_generation_is_a_second_effect)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.protection_window = SECONDS(10);
@@ -62,9 +58,8 @@ static void a_second_generation_is_a_second_effect(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
 }
 
-static void a_replacement_is_not_a_second_effect(void **state)
+UNIT_TEST(a_replacement_is_not_a_second_effect)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 11);
@@ -73,9 +68,8 @@ static void a_replacement_is_not_a_second_effect(void **state)
 }
 
 /* Goal: only the target service counts. */
-static void a_dead_letter_is_not_a_second_effect(void **state)
+UNIT_TEST(a_dead_letter_is_not_a_second_effect)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 11);
@@ -84,9 +78,8 @@ static void a_dead_letter_is_not_a_second_effect(void **state)
 }
 
 /* Goal: for a reader class, what it sees at one time counts, and creations do not. */
-static void a_reader_class_judges_what_it_sees_at_one_time(void **state)
+UNIT_TEST(a_reader_class_judges_what_it_sees_at_one_time)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_effectively_once);
     kit.facts.reader_class = 1;
@@ -103,9 +96,8 @@ static void a_reader_class_judges_what_it_sees_at_one_time(void **state)
 }
 
 /* Goal: what no record explains is another oracle's (value-intact). */
-static void an_unexplained_effect_is_nobodys_second(void **state)
+UNIT_TEST(an_unexplained_effect_is_nobodys_second)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_effect(&kit, WORLD_CREATED, 0, 11, 0);
@@ -116,9 +108,8 @@ static void an_unexplained_effect_is_nobodys_second(void **state)
 }
 
 /* Goal: equal payloads are a multiset. */
-static void equal_payloads_may_be_as_many_as_records(void **state)
+UNIT_TEST(equal_payloads_may_be_as_many_as_records)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_effectively_once);
     kit.log.equal_payloads = true;
@@ -131,14 +122,3 @@ static void equal_payloads_may_be_as_many_as_records(void **state)
     kit_deliver(&kit, 2, 0, 13);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
-
-TEST_MAIN(oracle_effectively_once,
-          TEST(one_creation_each_is_fine),
-          TEST(two_answers_are_not_two_effects),
-          TEST(a_second_resource_is_a_second_effect),
-          TEST(a_second_generation_is_a_second_effect),
-          TEST(a_replacement_is_not_a_second_effect),
-          TEST(a_dead_letter_is_not_a_second_effect),
-          TEST(a_reader_class_judges_what_it_sees_at_one_time),
-          TEST(an_unexplained_effect_is_nobodys_second),
-          TEST(equal_payloads_may_be_as_many_as_records))

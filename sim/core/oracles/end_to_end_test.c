@@ -24,9 +24,8 @@ static void deliver_all_but(struct kit *kit, record_id missing)
     }
 }
 
-static void each_once_is_fine_for_every_reader(void **state)
+UNIT_TEST(each_once_is_fine_for_every_reader)
 {
-    (void)state;
     struct kit kit;
     for (uint8_t reader = 0; reader < 2; reader++) {
         prepare(&kit, reader);
@@ -35,9 +34,8 @@ static void each_once_is_fine_for_every_reader(void **state)
     }
 }
 
-static void an_absent_record_is_a_violation(void **state)
+UNIT_TEST(an_absent_record_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, 0);
     deliver_all_but(&kit, 3);
@@ -46,9 +44,8 @@ static void an_absent_record_is_a_violation(void **state)
 }
 
 /* Goal: a policy that took care of a record is no excuse. */
-static void a_dropped_record_is_a_violation(void **state)
+UNIT_TEST(a_dropped_record_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, 0);
     kit_fail_record(&kit, 3, SINK_REASON_REJECTED);
@@ -57,9 +54,8 @@ static void a_dropped_record_is_a_violation(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
 }
 
-static void a_skipped_record_is_not_wanted(void **state)
+UNIT_TEST(a_skipped_record_is_not_wanted)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, 0);
     kit.records[2].traits = RECORD_SKIPPED;
@@ -67,9 +63,8 @@ static void a_skipped_record_is_not_wanted(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void a_second_sight_is_a_violation(void **state)
+UNIT_TEST(a_second_sight_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, 1);
     deliver_all_but(&kit, 0);
@@ -78,9 +73,8 @@ static void a_second_sight_is_a_violation(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 5);
 }
 
-static void what_is_withdrawn_is_a_violation(void **state)
+UNIT_TEST(what_is_withdrawn_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, 1);
     deliver_all_but(&kit, 0);
@@ -89,9 +83,8 @@ static void what_is_withdrawn_is_a_violation(void **state)
 }
 
 /* Goal: what the write oracles look at may be sound while the consumer sees a record twice, or never. */
-static void a_consumer_may_be_another_than_the_reader(void **state)
+UNIT_TEST(a_consumer_may_be_another_than_the_reader)
 {
-    (void)state;
     for (uint32_t sights = 0; sights <= 2; sights++) {
         struct kit kit;
         kit_init(&kit, &oracle_end_to_end);
@@ -112,9 +105,8 @@ static void a_consumer_may_be_another_than_the_reader(void **state)
     }
 }
 
-static void a_declared_stop_is_not_the_end(void **state)
+UNIT_TEST(a_declared_stop_is_not_the_end)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, 0);
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_INCONCLUSIVE);
@@ -123,13 +115,3 @@ static void a_declared_stop_is_not_the_end(void **state)
     prepare(&kit, 0);
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
 }
-
-TEST_MAIN(oracle_end_to_end,
-          TEST(each_once_is_fine_for_every_reader),
-          TEST(an_absent_record_is_a_violation),
-          TEST(a_dropped_record_is_a_violation),
-          TEST(a_skipped_record_is_not_wanted),
-          TEST(a_second_sight_is_a_violation),
-          TEST(what_is_withdrawn_is_a_violation),
-          TEST(a_consumer_may_be_another_than_the_reader),
-          TEST(a_declared_stop_is_not_the_end))

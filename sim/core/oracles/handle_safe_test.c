@@ -42,9 +42,8 @@ static uint32_t complete(struct kit *kit)
     return kit_checkpoint(kit, 1, held);
 }
 
-static void what_a_retained_checkpoint_names_must_stay(void **state)
+UNIT_TEST(what_a_retained_checkpoint_names_must_stay)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     stage(&kit, BYTES_LITERAL(FRAME));
@@ -58,9 +57,8 @@ static void what_a_retained_checkpoint_names_must_stay(void **state)
 }
 
 /* Goal: so must what it names in a piece of writer state. */
-static void what_writer_state_names_must_stay(void **state)
+UNIT_TEST(what_writer_state_names_must_stay)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     stage(&kit, BYTES_LITERAL("nothing"));
@@ -74,9 +72,8 @@ static void what_writer_state_names_must_stay(void **state)
 
 /* Goal: an envelope of a checkpoint that never completed waits for the next (C3). Method: it is in the
  * collection of one that was aborted. */
-static void what_a_pending_envelope_names_must_stay(void **state)
+UNIT_TEST(what_a_pending_envelope_names_must_stay)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     stage(&kit, BYTES_LITERAL(FRAME));
@@ -92,9 +89,8 @@ static void what_a_pending_envelope_names_must_stay(void **state)
 
 /* Goal: a name that nobody holds any more is nobody's. Method: its envelope is finalised, and two later
  * checkpoints take the places of the one that held it. */
-static void what_nobody_holds_may_be_ended(void **state)
+UNIT_TEST(what_nobody_holds_may_be_ended)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     stage(&kit, BYTES_LITERAL(FRAME));
@@ -109,9 +105,8 @@ static void what_nobody_holds_may_be_ended(void **state)
 
 /* Goal: to end it may be part of the commit. Method: a committer ends what it was asked to commit, and a
  * writer does the same. */
-static void a_committer_may_end_what_it_commits(void **state)
+UNIT_TEST(a_committer_may_end_what_it_commits)
 {
-    (void)state;
     const lane lanes[] = {kit_committer, kit_writer};
     for (size_t i = 0; i < ARRAY_COUNT(lanes); i++) {
         struct kit kit;
@@ -125,9 +120,8 @@ static void a_committer_may_end_what_it_commits(void **state)
 }
 
 /* A late AddPartitionsToTxn opens an empty transaction under an id that has been committed. */
-static void a_committed_name_is_needed_only_by_later_checkpoints(void **state)
+UNIT_TEST(a_committed_name_is_needed_only_by_later_checkpoints)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     stage(&kit, BYTES_LITERAL(FRAME));
@@ -140,11 +134,3 @@ static void a_committed_name_is_needed_only_by_later_checkpoints(void **state)
     end(&kit, kit_writer, BYTES_LITERAL(NAME));
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
-
-TEST_MAIN(oracle_handle_safe,
-          TEST(what_a_retained_checkpoint_names_must_stay),
-          TEST(what_writer_state_names_must_stay),
-          TEST(what_a_pending_envelope_names_must_stay),
-          TEST(what_nobody_holds_may_be_ended),
-          TEST(a_committed_name_is_needed_only_by_later_checkpoints),
-          TEST(a_committer_may_end_what_it_commits))

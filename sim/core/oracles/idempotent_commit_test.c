@@ -14,9 +14,8 @@ static void prepare(struct kit *kit)
     kit_stage(kit, 2, 22);
 }
 
-static void a_repetition_without_effect_is_fine(void **state)
+UNIT_TEST(a_repetition_without_effect_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 21, 11);
@@ -27,9 +26,8 @@ static void a_repetition_without_effect_is_fine(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void a_second_effect_is_a_violation(void **state)
+UNIT_TEST(a_second_effect_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 21, 11);
@@ -40,9 +38,8 @@ static void a_second_effect_is_a_violation(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 21);
 }
 
-static void a_replacement_counts_as_well(void **state)
+UNIT_TEST(a_replacement_counts_as_well)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 21, 11);
@@ -50,9 +47,8 @@ static void a_replacement_counts_as_well(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void requests_without_identity_are_new_ones(void **state)
+UNIT_TEST(requests_without_identity_are_new_ones)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 11);
@@ -63,9 +59,8 @@ static void requests_without_identity_are_new_ones(void **state)
 
 /* Goal: a commit of many records has one effect. Method: two records by one request; then each again, by
  * another. */
-static void a_commit_of_many_records_is_one_effect(void **state)
+UNIT_TEST(a_commit_of_many_records_is_one_effect)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t first = kit_send(&kit, kit_committer, 21);
@@ -75,10 +70,3 @@ static void a_commit_of_many_records_is_one_effect(void **state)
     kit_effect(&kit, WORLD_CREATED, 1, 13, kit_send(&kit, kit_committer, 21));
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
-
-TEST_MAIN(oracle_idempotent_commit,
-          TEST(a_commit_of_many_records_is_one_effect),
-          TEST(a_repetition_without_effect_is_fine),
-          TEST(a_second_effect_is_a_violation),
-          TEST(a_replacement_counts_as_well),
-          TEST(requests_without_identity_are_new_ones))

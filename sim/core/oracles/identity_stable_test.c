@@ -19,9 +19,8 @@ static void prepare_staged(struct kit *kit)
     (void)kit_checkpoint(kit, 1, (uint32_t[]){21, 0});
 }
 
-static void the_same_name_and_bytes_over_a_restore_are_fine(void **state)
+UNIT_TEST(the_same_name_and_bytes_over_a_restore_are_fine)
 {
-    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit_envelope(&kit, HOST_COMMIT_REQUEST, 21);
@@ -34,9 +33,8 @@ static void the_same_name_and_bytes_over_a_restore_are_fine(void **state)
 }
 
 /* Goal: negative control: the staging was rolled back, a new random name is right. */
-static void a_replayed_record_may_get_a_new_identity(void **state)
+UNIT_TEST(a_replayed_record_may_get_a_new_identity)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_stage(&kit, 1, 21);
@@ -47,9 +45,8 @@ static void a_replayed_record_may_get_a_new_identity(void **state)
 
 /* Goal: negative control: the same key, staged at another time, has other bytes; both may be
  * restored, each from its own checkpoint. */
-static void a_key_may_be_staged_with_another_origin(void **state)
+UNIT_TEST(a_key_may_be_staged_with_another_origin)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit.facts.keyed = true;
@@ -66,9 +63,8 @@ static void a_key_may_be_staged_with_another_origin(void **state)
 }
 
 /* Goal: mutant m-cs-03. */
-static void a_request_under_a_new_identity_is_a_violation(void **state)
+UNIT_TEST(a_request_under_a_new_identity_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     (void)kit_send(&kit, kit_committer, 33);
@@ -78,9 +74,8 @@ static void a_request_under_a_new_identity_is_a_violation(void **state)
 
 /* Goal: an identity of a request's own needs no staging, and has its bytes for life all the same. Method: the
  * same in another attempt, then others. */
-static void an_identity_of_its_own_keeps_its_bytes(void **state)
+UNIT_TEST(an_identity_of_its_own_keeps_its_bytes)
 {
-    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit.facts.own_identities = true;
@@ -95,9 +90,8 @@ static void an_identity_of_its_own_keeps_its_bytes(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void other_bytes_in_a_request_are_a_violation(void **state)
+UNIT_TEST(other_bytes_in_a_request_are_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     (void)kit_send(&kit, kit_committer, 21);
@@ -107,9 +101,8 @@ static void other_bytes_in_a_request_are_a_violation(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void other_bytes_in_a_request_list_are_a_violation(void **state)
+UNIT_TEST(other_bytes_in_a_request_list_are_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit.staged[21].value++;
@@ -117,9 +110,8 @@ static void other_bytes_in_a_request_list_are_a_violation(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void other_bytes_at_a_restore_are_a_violation(void **state)
+UNIT_TEST(other_bytes_at_a_restore_are_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit_restart(&kit, 1);
@@ -128,9 +120,8 @@ static void other_bytes_at_a_restore_are_a_violation(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void an_identity_made_at_the_restore_is_a_violation(void **state)
+UNIT_TEST(an_identity_made_at_the_restore_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit_restart(&kit, 1);
@@ -138,9 +129,8 @@ static void an_identity_made_at_the_restore_is_a_violation(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void a_record_is_not_renamed_while_its_envelope_lives(void **state)
+UNIT_TEST(a_record_is_not_renamed_while_its_envelope_lives)
 {
-    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit_restart(&kit, 1);
@@ -150,9 +140,8 @@ static void a_record_is_not_renamed_while_its_envelope_lives(void **state)
 }
 
 /* Goal: a key's name does not change, not even after a rollback (m-cs-28). */
-static void a_key_has_one_name(void **state)
+UNIT_TEST(a_key_has_one_name)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit.facts.keyed = true;
@@ -162,9 +151,8 @@ static void a_key_has_one_name(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void a_scenario_may_allow_changes(void **state)
+UNIT_TEST(a_scenario_may_allow_changes)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit.facts.keyed = true;
@@ -178,9 +166,8 @@ static void a_scenario_may_allow_changes(void **state)
 }
 
 /* Goal: mutant m-ct-02: an eager retry under another name, seen by what the service made of it. */
-static void a_keyed_record_is_created_under_one_name(void **state)
+UNIT_TEST(a_keyed_record_is_created_under_one_name)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit.facts.keyed = true;
@@ -191,9 +178,8 @@ static void a_keyed_record_is_created_under_one_name(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void an_unnamed_record_may_be_created_under_two_names(void **state)
+UNIT_TEST(an_unnamed_record_may_be_created_under_two_names)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_deliver(&kit, 1, 0, 11);
@@ -202,9 +188,8 @@ static void an_unnamed_record_may_be_created_under_two_names(void **state)
 }
 
 /* Goal: two records of one key share a name; whose bytes come back cannot be told. */
-static void bytes_of_a_shared_key_are_not_judged(void **state)
+UNIT_TEST(bytes_of_a_shared_key_are_not_judged)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit.facts.keyed = true;
@@ -218,9 +203,8 @@ static void bytes_of_a_shared_key_are_not_judged(void **state)
 }
 
 /* Goal: neither equal payloads nor another service's resources tell anything of a record's name. */
-static void names_are_judged_where_they_tell_something(void **state)
+UNIT_TEST(names_are_judged_where_they_tell_something)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit.facts.keyed = true;
@@ -239,9 +223,8 @@ static void names_are_judged_where_they_tell_something(void **state)
 }
 
 /* Goal: a restore brings back the older envelope of a record, not the latest one. */
-static void a_restore_names_the_envelope_that_lives(void **state)
+UNIT_TEST(a_restore_names_the_envelope_that_lives)
 {
-    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit_restart(&kit, 0);
@@ -251,22 +234,3 @@ static void a_restore_names_the_envelope_that_lives(void **state)
     kit_stage(&kit, 1, 23);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
-
-TEST_MAIN(oracle_identity_stable,
-          TEST(the_same_name_and_bytes_over_a_restore_are_fine),
-          TEST(a_replayed_record_may_get_a_new_identity),
-          TEST(a_key_may_be_staged_with_another_origin),
-          TEST(a_request_under_a_new_identity_is_a_violation),
-          TEST(an_identity_of_its_own_keeps_its_bytes),
-          TEST(other_bytes_in_a_request_are_a_violation),
-          TEST(other_bytes_in_a_request_list_are_a_violation),
-          TEST(other_bytes_at_a_restore_are_a_violation),
-          TEST(an_identity_made_at_the_restore_is_a_violation),
-          TEST(a_record_is_not_renamed_while_its_envelope_lives),
-          TEST(a_key_has_one_name),
-          TEST(a_scenario_may_allow_changes),
-          TEST(a_keyed_record_is_created_under_one_name),
-          TEST(an_unnamed_record_may_be_created_under_two_names),
-          TEST(bytes_of_a_shared_key_are_not_judged),
-          TEST(names_are_judged_where_they_tell_something),
-          TEST(a_restore_names_the_envelope_that_lives))

@@ -27,9 +27,8 @@ static void begin(struct kit *kit)
     kit_effect(kit, WORLD_REPLACED, 8, EVEN, 0);
 }
 
-static void the_last_value_is_fine_whatever_came_before(void **state)
+UNIT_TEST(the_last_value_is_fine_whatever_came_before)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, SINK_UPDATE_AFTER);
     begin(&kit);
@@ -40,9 +39,8 @@ static void the_last_value_is_fine_whatever_came_before(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void an_older_value_at_the_end_is_a_violation(void **state)
+UNIT_TEST(an_older_value_at_the_end_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, SINK_UPDATE_AFTER);
     begin(&kit);
@@ -53,9 +51,8 @@ static void an_older_value_at_the_end_is_a_violation(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 7);
 }
 
-static void a_key_without_a_value_is_a_violation(void **state)
+UNIT_TEST(a_key_without_a_value_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, SINK_UPDATE_AFTER);
     begin(&kit);
@@ -65,9 +62,8 @@ static void a_key_without_a_value_is_a_violation(void **state)
 }
 
 /* Goal: a deletion leaves nothing. Method: it does, and then the value is back. */
-static void a_deleted_key_must_stay_away(void **state)
+UNIT_TEST(a_deleted_key_must_stay_away)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, SINK_DELETE);
     begin(&kit);
@@ -84,9 +80,8 @@ static void a_deleted_key_must_stay_away(void **state)
 }
 
 /* Goal: what the policy has, and what a row was before, is no last change. */
-static void the_last_that_counts_is_judged(void **state)
+UNIT_TEST(the_last_that_counts_is_judged)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, SINK_UPDATE_BEFORE);
     kit_start(&kit);
@@ -99,9 +94,8 @@ static void the_last_that_counts_is_judged(void **state)
 }
 
 /* Goal: without an end there is nothing to judge, nor an order over splits. */
-static void what_has_no_end_or_no_order_is_not_judged(void **state)
+UNIT_TEST(what_has_no_end_or_no_order_is_not_judged)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, SINK_UPDATE_AFTER);
     begin(&kit);
@@ -138,9 +132,8 @@ static enum verdict write_older(uint32_t excuses, bool is_replaced)
     return kit_end(&kit, RUN_END_COMPLETE);
 }
 
-static void only_a_late_write_of_a_real_client_is_exempt(void **state)
+UNIT_TEST(only_a_late_write_of_a_real_client_is_exempt)
 {
-    (void)state;
     assert_int_equal(write_older(EXCUSE_LATE_EFFECT, true), VERDICT_INCONCLUSIVE);
     assert_int_equal(write_older(EXCUSE_LATE_EFFECT, false), VERDICT_VIOLATION);
     assert_int_equal(write_older(0, true), VERDICT_VIOLATION);
@@ -155,9 +148,8 @@ static void begin_real_client(struct kit *kit)
     kit_effect(kit, WORLD_CREATED, 7, ODD, 0);
 }
 
-static void a_real_client_may_hold_a_key_only_once(void **state)
+UNIT_TEST(a_real_client_may_hold_a_key_only_once)
 {
-    (void)state;
     struct kit kit;
     begin_real_client(&kit);
     kit_effect(&kit, WORLD_CREATED, 7, EVEN + 1, 0);
@@ -166,9 +158,8 @@ static void a_real_client_may_hold_a_key_only_once(void **state)
 
 /* Goal: the write of a job is not late because the request that started it has succeeded. Method: an
  * older value or a second row comes from a request that is open, has succeeded, or was cancelled. */
-static void only_a_late_write_is_excused(void **state)
+UNIT_TEST(only_a_late_write_is_excused)
 {
-    (void)state;
     for (int i = 0; i < 6; i++) {
         const bool is_late = i % 3 == 2;
         struct kit kit;
@@ -190,14 +181,3 @@ static void only_a_late_write_is_excused(void **state)
                          is_late ? VERDICT_INCONCLUSIVE : VERDICT_VIOLATION);
     }
 }
-
-TEST_MAIN(oracle_latest_per_key,
-          TEST(a_real_client_may_hold_a_key_only_once),
-          TEST(only_a_late_write_is_excused),
-          TEST(the_last_value_is_fine_whatever_came_before),
-          TEST(an_older_value_at_the_end_is_a_violation),
-          TEST(a_key_without_a_value_is_a_violation),
-          TEST(a_deleted_key_must_stay_away),
-          TEST(the_last_that_counts_is_judged),
-          TEST(what_has_no_end_or_no_order_is_not_judged),
-          TEST(only_a_late_write_of_a_real_client_is_exempt))

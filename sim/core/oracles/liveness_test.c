@@ -32,9 +32,8 @@ static void time_out(struct kit *kit, uint32_t checkpoint)
                                           .checkpoint = checkpoint});
 }
 
-static void finished_work_is_live(void **state)
+UNIT_TEST(finished_work_is_live)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     stop_and_restart(&kit, STOP_CAUSE_SINK);
@@ -45,26 +44,23 @@ static void finished_work_is_live(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void a_declared_error_is_live(void **state)
+UNIT_TEST(a_declared_error_is_live)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_OK);
 }
 
 /* Goal: the reason must be declared. Mutant m-ct-03 without restarts left. */
-static void an_undeclared_error_is_a_violation(void **state)
+UNIT_TEST(an_undeclared_error_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_fail(&kit, SINK_REASON_SERVICE), VERDICT_VIOLATION);
 }
 
-static void stuck_is_a_violation_that_names_what_is_unfinished(void **state)
+UNIT_TEST(stuck_is_a_violation_that_names_what_is_unfinished)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -78,18 +74,16 @@ static void stuck_is_a_violation_that_names_what_is_unfinished(void **state)
 }
 
 /* Goal: mutant m-or-14: standing still without a request open is no end of the work. */
-static void stuck_without_a_request_is_a_violation(void **state)
+UNIT_TEST(stuck_without_a_request_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
 }
 
 /* Goal: CT-EO-19, m-cs-13: a restart loop. */
-static void restarts_beyond_the_allowed_are_a_violation(void **state)
+UNIT_TEST(restarts_beyond_the_allowed_are_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     heal(&kit);
@@ -100,9 +94,8 @@ static void restarts_beyond_the_allowed_are_a_violation(void **state)
 }
 
 /* Goal: a crash that is noticed late and a rescale are not the sink's restarts. */
-static void restarts_for_other_causes_are_fine(void **state)
+UNIT_TEST(restarts_for_other_causes_are_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     heal(&kit);
@@ -112,9 +105,8 @@ static void restarts_for_other_causes_are_fine(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void a_checkpoint_of_after_the_heal_must_not_time_out(void **state)
+UNIT_TEST(a_checkpoint_of_after_the_heal_must_not_time_out)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 0, NULL);
@@ -140,9 +132,8 @@ static void prepare_timeout(struct kit *kit, bool disturbed)
 }
 
 /* Goal: mutant m-xb-01: a hang that the restart after a timeout would hide. */
-static void a_checkpoint_must_not_time_out_without_a_fault(void **state)
+UNIT_TEST(a_checkpoint_must_not_time_out_without_a_fault)
 {
-    (void)state;
     struct kit kit;
     prepare_timeout(&kit, false);
     time_out(&kit, 1);
@@ -163,9 +154,8 @@ static void a_checkpoint_must_not_time_out_without_a_fault(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void a_fault_may_let_a_checkpoint_time_out(void **state)
+UNIT_TEST(a_fault_may_let_a_checkpoint_time_out)
 {
-    (void)state;
     struct kit kit;
     prepare_timeout(&kit, true);
     time_out(&kit, 1);
@@ -173,23 +163,9 @@ static void a_fault_may_let_a_checkpoint_time_out(void **state)
 }
 
 /* Goal: the bound is not the only end: a limit is no verdict. */
-static void a_limit_is_inconclusive(void **state)
+UNIT_TEST(a_limit_is_inconclusive)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_LIMIT), VERDICT_INCONCLUSIVE);
 }
-
-TEST_MAIN(oracle_liveness,
-          TEST(finished_work_is_live),
-          TEST(a_declared_error_is_live),
-          TEST(an_undeclared_error_is_a_violation),
-          TEST(stuck_is_a_violation_that_names_what_is_unfinished),
-          TEST(stuck_without_a_request_is_a_violation),
-          TEST(restarts_beyond_the_allowed_are_a_violation),
-          TEST(restarts_for_other_causes_are_fine),
-          TEST(a_checkpoint_of_after_the_heal_must_not_time_out),
-          TEST(a_checkpoint_must_not_time_out_without_a_fault),
-          TEST(a_fault_may_let_a_checkpoint_time_out),
-          TEST(a_limit_is_inconclusive))

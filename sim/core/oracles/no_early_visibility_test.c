@@ -12,9 +12,8 @@ static void prepare(struct kit *kit, bool staged)
     kit_accept(kit, 1, 1);
 }
 
-static void an_effect_after_the_completion_is_fine(void **state)
+UNIT_TEST(an_effect_after_the_completion_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_stage(&kit, 1, 21);
@@ -24,9 +23,8 @@ static void an_effect_after_the_completion_is_fine(void **state)
 }
 
 /* Goal: mutant m-cs-01. */
-static void a_staged_effect_before_the_completion_is_early(void **state)
+UNIT_TEST(a_staged_effect_before_the_completion_is_early)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_stage(&kit, 1, 21);
@@ -37,9 +35,8 @@ static void a_staged_effect_before_the_completion_is_early(void **state)
 }
 
 /* Goal: negative control: an older checkpoint is restored, what newer ones owned stays lawful. */
-static void an_effect_that_a_newer_checkpoint_owned_is_fine(void **state)
+UNIT_TEST(an_effect_that_a_newer_checkpoint_owned_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_checkpoint(&kit, 0, NULL);
@@ -50,9 +47,8 @@ static void an_effect_that_a_newer_checkpoint_owned_is_fine(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void an_eager_effect_before_its_checkpoint_is_fine(void **state)
+UNIT_TEST(an_eager_effect_before_its_checkpoint_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_deliver(&kit, 1, 0, 11);
@@ -62,9 +58,8 @@ static void an_eager_effect_before_its_checkpoint_is_fine(void **state)
 }
 
 /* Goal: CT-AL-7, the position is that of the effect. */
-static void an_eager_effect_whose_checkpoint_never_completes_is_early(void **state)
+UNIT_TEST(an_eager_effect_whose_checkpoint_never_completes_is_early)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_checkpoint(&kit, 0, NULL);
@@ -76,9 +71,8 @@ static void an_eager_effect_whose_checkpoint_never_completes_is_early(void **sta
     assert_int_equal(kit_finding(&kit)->position, effect);
 }
 
-static void a_late_effect_of_a_lost_attempt_is_early(void **state)
+UNIT_TEST(a_late_effect_of_a_lost_attempt_is_early)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     const uint32_t request = kit_send(&kit, kit_writer, 0);
@@ -93,9 +87,8 @@ static void a_late_effect_of_a_lost_attempt_is_early(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void a_rolled_back_record_without_an_effect_is_fine(void **state)
+UNIT_TEST(a_rolled_back_record_without_an_effect_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_restart(&kit, 0);
@@ -105,9 +98,8 @@ static void a_rolled_back_record_without_an_effect_is_fine(void **state)
 }
 
 /* Goal: another class than the judged one may see it at any time. */
-static void only_the_judged_class_counts(void **state)
+UNIT_TEST(only_the_judged_class_counts)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_no_early_visibility);
     kit.facts.staged = true;
@@ -120,9 +112,8 @@ static void only_the_judged_class_counts(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void a_staged_replacement_before_the_completion_is_early(void **state)
+UNIT_TEST(a_staged_replacement_before_the_completion_is_early)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_stage(&kit, 1, 21);
@@ -131,9 +122,8 @@ static void a_staged_replacement_before_the_completion_is_early(void **state)
 }
 
 /* Goal: where a reader class is judged, what lies at the service unseen is not early. */
-static void an_unseen_replacement_is_fine(void **state)
+UNIT_TEST(an_unseen_replacement_is_fine)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_no_early_visibility);
     kit.facts.staged = true;
@@ -145,15 +135,3 @@ static void an_unseen_replacement_is_fine(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
     assert_false(kit.judge->ledger->effect);
 }
-
-TEST_MAIN(oracle_no_early_visibility,
-          TEST(an_effect_after_the_completion_is_fine),
-          TEST(a_staged_effect_before_the_completion_is_early),
-          TEST(an_effect_that_a_newer_checkpoint_owned_is_fine),
-          TEST(an_eager_effect_before_its_checkpoint_is_fine),
-          TEST(an_eager_effect_whose_checkpoint_never_completes_is_early),
-          TEST(a_late_effect_of_a_lost_attempt_is_early),
-          TEST(a_rolled_back_record_without_an_effect_is_fine),
-          TEST(only_the_judged_class_counts),
-          TEST(a_staged_replacement_before_the_completion_is_early),
-          TEST(an_unseen_replacement_is_fine))

@@ -33,9 +33,8 @@ static enum verdict give_up(struct kit *kit, lane who, uint8_t reason)
     return kit_verdict(kit);
 }
 
-static void a_sink_may_give_up_only_after_its_last_attempt(void **state)
+UNIT_TEST(a_sink_may_give_up_only_after_its_last_attempt)
 {
-    (void)state;
     for (uint32_t failures = 0; failures <= 3; failures++) {
         struct kit kit;
         prepare(&kit);
@@ -47,9 +46,8 @@ static void a_sink_may_give_up_only_after_its_last_attempt(void **state)
     }
 }
 
-static void another_code_another_fault_or_a_declared_reason_excuses(void **state)
+UNIT_TEST(another_code_another_fault_or_a_declared_reason_excuses)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     refuse(&kit, kit_writer, PORT_PERMISSION_DENIED);
@@ -61,9 +59,8 @@ static void another_code_another_fault_or_a_declared_reason_excuses(void **state
     assert_int_equal(give_up(&kit, kit_writer, SINK_REASON_SERIALIZER), VERDICT_OK);
 }
 
-static void an_outage_may_show_first_in_another_request(void **state)
+UNIT_TEST(an_outage_may_show_first_in_another_request)
 {
-    (void)state;
     for (uint32_t overtakes = 0; overtakes < 2; overtakes++) {
         struct kit kit;
         prepare(&kit);
@@ -85,9 +82,8 @@ static void an_outage_may_show_first_in_another_request(void **state)
     }
 }
 
-static void the_dead_letter_queue_has_its_own_budget(void **state)
+UNIT_TEST(the_dead_letter_queue_has_its_own_budget)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     refuse(&kit, kit_policy, PORT_UNAVAILABLE);
@@ -100,9 +96,3 @@ static void the_dead_letter_queue_has_its_own_budget(void **state)
     refuse(&kit, kit_writer, PORT_UNAVAILABLE);
     assert_int_equal(give_up(&kit, kit_writer, SINK_REASON_POLICY), VERDICT_VIOLATION);
 }
-
-TEST_MAIN(no_needless_restart,
-          TEST(a_sink_may_give_up_only_after_its_last_attempt),
-          TEST(another_code_another_fault_or_a_declared_reason_excuses),
-          TEST(an_outage_may_show_first_in_another_request),
-          TEST(the_dead_letter_queue_has_its_own_budget))

@@ -15,9 +15,8 @@ static void request_commit(struct kit *kit, uint32_t partition, uint32_t offset)
                                           .b = offset});
 }
 
-static void records_that_any_attempt_stored_are_durable(void **state)
+UNIT_TEST(records_that_any_attempt_stored_are_durable)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_offset_durable);
     kit_start(&kit);
@@ -33,9 +32,8 @@ static void records_that_any_attempt_stored_are_durable(void **state)
 }
 
 /* Goal: the request is judged, even if it is refused and the record is stored later. */
-static void a_gap_below_the_offset_is_a_loss(void **state)
+UNIT_TEST(a_gap_below_the_offset_is_a_loss)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_offset_durable);
     kit_start(&kit);
@@ -49,9 +47,8 @@ static void a_gap_below_the_offset_is_a_loss(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 2);
 }
 
-static void a_commit_covers_only_its_own_partition(void **state)
+UNIT_TEST(a_commit_covers_only_its_own_partition)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_offset_durable);
     kit_regions(&kit);
@@ -64,9 +61,8 @@ static void a_commit_covers_only_its_own_partition(void **state)
 }
 
 /* Goal: a filtered record stays excused when another task has been handed it since. */
-static void filtered_and_bad_records_are_not_owed(void **state)
+UNIT_TEST(filtered_and_bad_records_are_not_owed)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_offset_durable);
     kit.records[1].is_optional = true;
@@ -77,9 +73,3 @@ static void filtered_and_bad_records_are_not_owed(void **state)
     request_commit(&kit, 0, 2);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
-
-TEST_MAIN(oracle_offset_durable,
-          TEST(records_that_any_attempt_stored_are_durable),
-          TEST(a_gap_below_the_offset_is_a_loss),
-          TEST(a_commit_covers_only_its_own_partition),
-          TEST(filtered_and_bad_records_are_not_owed))

@@ -14,9 +14,8 @@ static void prepare(struct kit *kit)
     kit_stage(kit, 2, 22);
 }
 
-static void state_and_position_that_agree_are_fine(void **state)
+UNIT_TEST(state_and_position_that_agree_are_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t first[] = {21, 22, 0};
@@ -27,9 +26,8 @@ static void state_and_position_that_agree_are_fine(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void state_ahead_of_the_position_is_a_violation(void **state)
+UNIT_TEST(state_ahead_of_the_position_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t held[] = {21, 22, 0};
@@ -38,9 +36,8 @@ static void state_ahead_of_the_position_is_a_violation(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 2);
 }
 
-static void state_behind_the_position_is_a_violation(void **state)
+UNIT_TEST(state_behind_the_position_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t held[] = {21, 0};
@@ -49,9 +46,8 @@ static void state_behind_the_position_is_a_violation(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 2);
 }
 
-static void what_is_stored_or_skipped_need_not_be_held(void **state)
+UNIT_TEST(what_is_stored_or_skipped_need_not_be_held)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 2, 22, 2);
@@ -63,19 +59,11 @@ static void what_is_stored_or_skipped_need_not_be_held(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void eager_sinks_are_not_judged(void **state)
+UNIT_TEST(eager_sinks_are_not_judged)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.staged = false;
     (void)kit_checkpoint(&kit, 3, NULL);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
-
-TEST_MAIN(oracle_one_cut,
-          TEST(state_and_position_that_agree_are_fine),
-          TEST(state_ahead_of_the_position_is_a_violation),
-          TEST(state_behind_the_position_is_a_violation),
-          TEST(what_is_stored_or_skipped_need_not_be_held),
-          TEST(eager_sinks_are_not_judged))

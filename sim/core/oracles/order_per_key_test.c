@@ -18,9 +18,8 @@ static void prepare(struct kit *kit)
     kit_accept(kit, 1, KIT_RECORDS);
 }
 
-static void in_order_per_key_is_fine(void **state)
+UNIT_TEST(in_order_per_key_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     const record_id order[] = {2, 1, 3, 8, 6, 5, 4, 7};
@@ -30,9 +29,8 @@ static void in_order_per_key_is_fine(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void one_that_overtakes_is_a_violation(void **state)
+UNIT_TEST(one_that_overtakes_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 3, 0, 3);
@@ -42,9 +40,8 @@ static void one_that_overtakes_is_a_violation(void **state)
     assert_int_equal(kit_finding(&kit)->subject, 1);
 }
 
-static void each_destination_has_its_own_order(void **state)
+UNIT_TEST(each_destination_has_its_own_order)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.destination_count = 2;
@@ -57,9 +54,8 @@ static void each_destination_has_its_own_order(void **state)
     assert_int_equal(kit_finding(&kit)->other, 7);
 }
 
-static void what_comes_again_is_no_first_occurrence(void **state)
+UNIT_TEST(what_comes_again_is_no_first_occurrence)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 1);
@@ -69,9 +65,8 @@ static void what_comes_again_is_no_first_occurrence(void **state)
 }
 
 /* Goal: each attempt has an order of its own, and what an old one still does is of no order. */
-static void attempts_are_judged_apart(void **state)
+UNIT_TEST(attempts_are_judged_apart)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t old = kit_send(&kit, kit_writer, 0);
@@ -86,9 +81,8 @@ static void attempts_are_judged_apart(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void subtasks_are_judged_apart(void **state)
+UNIT_TEST(subtasks_are_judged_apart)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_restart(&kit, 0);
@@ -112,9 +106,8 @@ static void fill_a_gap(struct kit *kit)
     kit_deliver(kit, 1, 0, 1);
 }
 
-static void records_after_a_gap_must_be_written_again(void **state)
+UNIT_TEST(records_after_a_gap_must_be_written_again)
 {
-    (void)state;
     struct kit kit;
     fill_a_gap(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
@@ -123,9 +116,8 @@ static void records_after_a_gap_must_be_written_again(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void an_ordering_key_stays_in_one_partition(void **state)
+UNIT_TEST(an_ordering_key_stays_in_one_partition)
 {
-    (void)state;
     struct kit kit;
     fill_a_gap(&kit);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
@@ -147,9 +139,8 @@ static void overtake(struct kit *kit)
     kit_deliver(kit, 2, 0, 7);
 }
 
-static void an_ordering_key_keeps_its_order_and_its_partition(void **state)
+UNIT_TEST(an_ordering_key_keeps_its_order_and_its_partition)
 {
-    (void)state;
     struct kit kit;
     overtake(&kit);
     kit_deliver(&kit, 1, 0, 7);
@@ -159,9 +150,8 @@ static void an_ordering_key_keeps_its_order_and_its_partition(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void what_follows_a_filled_gap_must_be_written_again(void **state)
+UNIT_TEST(what_follows_a_filled_gap_must_be_written_again)
 {
-    (void)state;
     for (record_id last = 1; last <= 2; last++) {
         struct kit kit;
         overtake(&kit);
@@ -173,9 +163,8 @@ static void what_follows_a_filled_gap_must_be_written_again(void **state)
     }
 }
 
-static void a_copy_beside_a_zombie_may_be_its_own(void **state)
+UNIT_TEST(a_copy_beside_a_zombie_may_be_its_own)
 {
-    (void)state;
     const uint8_t events[] = {HOST_ZOMBIE, HOST_ZOMBIE_ENDED};
     const lane writer = lane_make(LANE_WRITER, 0);
     struct kit kit;
@@ -196,9 +185,8 @@ static void a_copy_beside_a_zombie_may_be_its_own(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void a_shared_request_may_outlast_the_zombie(void **state)
+UNIT_TEST(a_shared_request_may_outlast_the_zombie)
 {
-    (void)state;
     const uint8_t events[][3] = {{HOST_ZOMBIE, HOST_RECORD, HOST_ZOMBIE_ENDED},
                                  {HOST_ZOMBIE, HOST_ZOMBIE_ENDED, HOST_RECORD}};
     struct kit kit;
@@ -218,17 +206,3 @@ static void a_shared_request_may_outlast_the_zombie(void **state)
         assert_int_equal(kit_verdict(&kit), order == 0 ? VERDICT_OK : VERDICT_VIOLATION);
     }
 }
-
-TEST_MAIN(oracle_order_per_key,
-          TEST(a_shared_request_may_outlast_the_zombie),
-          TEST(a_copy_beside_a_zombie_may_be_its_own),
-          TEST(an_ordering_key_keeps_its_order_and_its_partition),
-          TEST(what_follows_a_filled_gap_must_be_written_again),
-          TEST(in_order_per_key_is_fine),
-          TEST(one_that_overtakes_is_a_violation),
-          TEST(each_destination_has_its_own_order),
-          TEST(what_comes_again_is_no_first_occurrence),
-          TEST(attempts_are_judged_apart),
-          TEST(subtasks_are_judged_apart),
-          TEST(records_after_a_gap_must_be_written_again),
-          TEST(an_ordering_key_stays_in_one_partition))

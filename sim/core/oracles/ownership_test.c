@@ -22,9 +22,8 @@ static void expect(const struct kit *kit, const char *words)
 }
 
 /* Goal: negative control: retry of a commit, crash, restore elsewhere, commit again. */
-static void the_whole_way_is_lawful(void **state)
+UNIT_TEST(the_whole_way_is_lawful)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -39,9 +38,8 @@ static void the_whole_way_is_lawful(void **state)
 }
 
 /* Goal: what no completed checkpoint holds vanishes, and the record is staged anew. */
-static void a_rolled_back_envelope_vanishes(void **state)
+UNIT_TEST(a_rolled_back_envelope_vanishes)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_restart(&kit, 0);
@@ -53,9 +51,8 @@ static void a_rolled_back_envelope_vanishes(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void a_key_may_be_staged_anew_by_another_attempt(void **state)
+UNIT_TEST(a_key_may_be_staged_anew_by_another_attempt)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_restart(&kit, 0);
@@ -63,18 +60,16 @@ static void a_key_may_be_staged_anew_by_another_attempt(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void received_twice_is_in_two_places(void **state)
+UNIT_TEST(received_twice_is_in_two_places)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_envelope(&kit, HOST_RECEIVED, 21);
     expect(&kit, "twice");
 }
 
-static void received_without_a_staging_is_a_violation(void **state)
+UNIT_TEST(received_without_a_staging_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_restart(&kit, 0);
@@ -83,9 +78,8 @@ static void received_without_a_staging_is_a_violation(void **state)
 }
 
 /* Goal: mutant m-cs-21: writer and committer both restore it. */
-static void staged_beside_the_restored_one_is_in_two_places(void **state)
+UNIT_TEST(staged_beside_the_restored_one_is_in_two_places)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -95,9 +89,8 @@ static void staged_beside_the_restored_one_is_in_two_places(void **state)
     expect(&kit, "still hold it");
 }
 
-static void staged_again_after_its_end_is_a_violation(void **state)
+UNIT_TEST(staged_again_after_its_end_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -107,9 +100,8 @@ static void staged_again_after_its_end_is_a_violation(void **state)
     expect(&kit, "again");
 }
 
-static void restored_twice_is_in_two_places(void **state)
+UNIT_TEST(restored_twice_is_in_two_places)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -119,9 +111,8 @@ static void restored_twice_is_in_two_places(void **state)
     expect(&kit, "restored twice");
 }
 
-static void restored_from_elsewhere_is_a_violation(void **state)
+UNIT_TEST(restored_from_elsewhere_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 0, NULL);
@@ -130,9 +121,8 @@ static void restored_from_elsewhere_is_a_violation(void **state)
     expect(&kit, "not in the restored checkpoint");
 }
 
-static void restored_without_any_staging_is_a_violation(void **state)
+UNIT_TEST(restored_without_any_staging_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_envelope(&kit, HOST_RESTORED, 33);
@@ -140,9 +130,8 @@ static void restored_without_any_staging_is_a_violation(void **state)
 }
 
 /* Goal: an envelope that its checkpoint holds and no subtask restores is lost. */
-static void not_restored_is_lost(void **state)
+UNIT_TEST(not_restored_is_lost)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -152,9 +141,8 @@ static void not_restored_is_lost(void **state)
     expect(&kit, "did not restore");
 }
 
-static void a_request_list_names_only_what_is_held(void **state)
+UNIT_TEST(a_request_list_names_only_what_is_held)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -163,9 +151,8 @@ static void a_request_list_names_only_what_is_held(void **state)
     expect(&kit, "not pending");
 }
 
-static void finalised_twice_is_a_violation(void **state)
+UNIT_TEST(finalised_twice_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_envelope(&kit, HOST_FINALISED, 21);
@@ -173,27 +160,24 @@ static void finalised_twice_is_a_violation(void **state)
     expect(&kit, "finalised");
 }
 
-static void left_behind_at_the_end_is_lost(void **state)
+UNIT_TEST(left_behind_at_the_end_is_lost)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
 }
 
 /* Goal: in an unfinished run envelopes may still be anywhere. */
-static void an_unfinished_run_may_hold_envelopes(void **state)
+UNIT_TEST(an_unfinished_run_may_hold_envelopes)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_fail(&kit, SINK_REASON_SERVICE), VERDICT_OK);
 }
 
 /* Goal: two records of one key share a name; their ways cannot be told apart. */
-static void two_records_of_one_key_are_not_judged(void **state)
+UNIT_TEST(two_records_of_one_key_are_not_judged)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.keyed = true;
@@ -205,9 +189,8 @@ static void two_records_of_one_key_are_not_judged(void **state)
 }
 
 /* Goal: what a replaced attempt still does to its envelopes is of no timeline. */
-static void a_replaced_attempt_owns_nothing(void **state)
+UNIT_TEST(a_replaced_attempt_owns_nothing)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -228,9 +211,8 @@ static void a_replaced_attempt_owns_nothing(void **state)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-static void received_without_any_staging_is_a_violation(void **state)
+UNIT_TEST(received_without_any_staging_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_envelope(&kit, HOST_RECEIVED, 33);
@@ -238,9 +220,8 @@ static void received_without_any_staging_is_a_violation(void **state)
 }
 
 /* Goal: a checkpoint that lists an envelope twice still restores it once. */
-static void listed_twice_is_restored_once(void **state)
+UNIT_TEST(listed_twice_is_restored_once)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 21, 0});
@@ -253,9 +234,8 @@ static void listed_twice_is_restored_once(void **state)
 }
 
 /* Goal: a shared name is excused for keys only, and for other records only. */
-static void an_unkeyed_name_is_not_shared(void **state)
+UNIT_TEST(an_unkeyed_name_is_not_shared)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_stage(&kit, 2, 21);
@@ -270,9 +250,8 @@ static void an_unkeyed_name_is_not_shared(void **state)
 }
 
 /* Goal: of a shared name one envelope is held at a time, so that the end finds nothing left. */
-static void a_shared_name_is_held_once(void **state)
+UNIT_TEST(a_shared_name_is_held_once)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.keyed = true;
@@ -283,26 +262,3 @@ static void a_shared_name_is_held_once(void **state)
     kit_envelope(&kit, HOST_FINALISED, 21);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
-
-TEST_MAIN(oracle_ownership,
-          TEST(the_whole_way_is_lawful),
-          TEST(a_rolled_back_envelope_vanishes),
-          TEST(a_key_may_be_staged_anew_by_another_attempt),
-          TEST(received_twice_is_in_two_places),
-          TEST(received_without_a_staging_is_a_violation),
-          TEST(staged_beside_the_restored_one_is_in_two_places),
-          TEST(staged_again_after_its_end_is_a_violation),
-          TEST(restored_twice_is_in_two_places),
-          TEST(restored_from_elsewhere_is_a_violation),
-          TEST(restored_without_any_staging_is_a_violation),
-          TEST(not_restored_is_lost),
-          TEST(a_request_list_names_only_what_is_held),
-          TEST(finalised_twice_is_a_violation),
-          TEST(left_behind_at_the_end_is_lost),
-          TEST(an_unfinished_run_may_hold_envelopes),
-          TEST(two_records_of_one_key_are_not_judged),
-          TEST(a_replaced_attempt_owns_nothing),
-          TEST(received_without_any_staging_is_a_violation),
-          TEST(listed_twice_is_restored_once),
-          TEST(an_unkeyed_name_is_not_shared),
-          TEST(a_shared_name_is_held_once))

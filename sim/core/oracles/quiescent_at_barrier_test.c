@@ -18,9 +18,8 @@ static void answer_barrier(struct kit *kit)
 }
 
 /* Goal: every way for a request to end. */
-static void ended_requests_are_fine(void **state)
+UNIT_TEST(ended_requests_are_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     const enum journal_kind ends[] = {WIRE_ANSWERED, WIRE_CANCELLED, WIRE_DROPPED, WIRE_EXPIRED};
@@ -34,9 +33,8 @@ static void ended_requests_are_fine(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void an_open_request_is_a_violation(void **state)
+UNIT_TEST(an_open_request_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_answer(&kit, kit_send(&kit, kit_writer, 0));
@@ -47,9 +45,8 @@ static void an_open_request_is_a_violation(void **state)
 }
 
 /* Goal: mutant m-ct-11: the policy still writes letters. */
-static void an_open_request_of_the_policy_is_a_violation(void **state)
+UNIT_TEST(an_open_request_of_the_policy_is_a_violation)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     (void)kit_send(&kit, kit_policy, 0);
@@ -58,9 +55,8 @@ static void an_open_request_of_the_policy_is_a_violation(void **state)
 }
 
 /* Goal: requests of a lost attempt, and of another writer, are not this writer's. */
-static void requests_of_others_are_fine(void **state)
+UNIT_TEST(requests_of_others_are_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t lost = kit_send(&kit, kit_writer, 0);
@@ -73,9 +69,8 @@ static void requests_of_others_are_fine(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-static void staged_sinks_are_not_judged(void **state)
+UNIT_TEST(staged_sinks_are_not_judged)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.staged = true;
@@ -83,10 +78,3 @@ static void staged_sinks_are_not_judged(void **state)
     answer_barrier(&kit);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
-
-TEST_MAIN(oracle_quiescent_at_barrier,
-          TEST(ended_requests_are_fine),
-          TEST(an_open_request_is_a_violation),
-          TEST(an_open_request_of_the_policy_is_a_violation),
-          TEST(requests_of_others_are_fine),
-          TEST(staged_sinks_are_not_judged))

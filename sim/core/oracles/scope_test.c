@@ -25,9 +25,8 @@ static void configure(struct kit *kit, enum configured what, lane by, uint16_t s
                                           .request = request});
 }
 
-static void what_is_allowed_is_fine(void **state)
+UNIT_TEST(what_is_allowed_is_fine)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, FORBIDS(CHANGED) | FORBIDS(REMOVED));
     configure(&kit, CONFIGURED_CREATED, kit_writer, KIT_TARGET);
@@ -35,9 +34,8 @@ static void what_is_allowed_is_fine(void **state)
 }
 
 /* Goal: each kind is forbidden by itself. Method: forbid one and do it. */
-static void what_is_forbidden_is_a_violation(void **state)
+UNIT_TEST(what_is_forbidden_is_a_violation)
 {
-    (void)state;
     for (uint32_t what = CONFIGURED_CREATED; what < CONFIGURED_COUNT; what++) {
         struct kit kit;
         prepare(&kit, UINT32_C(1) << what);
@@ -48,9 +46,8 @@ static void what_is_forbidden_is_a_violation(void **state)
 }
 
 /* Goal: only the sink is held to it, and only at its own service. */
-static void what_others_do_is_theirs(void **state)
+UNIT_TEST(what_others_do_is_theirs)
 {
-    (void)state;
     struct kit kit;
     prepare(&kit, FORBIDS(CREATED));
     configure(&kit, CONFIGURED_CREATED, kit_policy, KIT_TARGET);
@@ -78,9 +75,8 @@ static void declare(struct kit *kit, uint64_t value, lane by)
 
 /* Goal: what is declared is so. Method: what it is set to is what is asked for, is another, is nobody's
  * concern, is declared by somebody else. */
-static void what_is_declared_must_be_so(void **state)
+UNIT_TEST(what_is_declared_must_be_so)
 {
-    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_scope);
     kit.facts.declared = 5;
@@ -99,9 +95,8 @@ static void what_is_declared_must_be_so(void **state)
 }
 
 /* Goal: a record is in its destination, or below it; a name that only begins alike is another. */
-static void a_record_belongs_in_its_own_destination(void **state)
+UNIT_TEST(a_record_belongs_in_its_own_destination)
 {
-    (void)state;
     static const struct {
         const char *resource;
         enum verdict verdict;
@@ -127,10 +122,3 @@ static void a_record_belongs_in_its_own_destination(void **state)
         assert_int_equal(kit_verdict(&kit), cases[i].verdict);
     }
 }
-
-TEST_MAIN(oracle_scope,
-          TEST(what_is_allowed_is_fine),
-          TEST(what_is_forbidden_is_a_violation),
-          TEST(what_others_do_is_theirs),
-          TEST(what_is_declared_must_be_so),
-          TEST(a_record_belongs_in_its_own_destination))

@@ -15,9 +15,8 @@ static void cover(struct kit *kit)
     kit_deliver(kit, 1, 0, 11);
 }
 
-static void a_record_must_be_readable_at_the_first_checkpoint_after_the_bound(void **state)
+UNIT_TEST(a_record_must_be_readable_at_the_first_checkpoint_after_the_bound)
 {
-    (void)state;
     struct kit kit;
     cover(&kit);
     kit_wait(&kit, SECONDS(60));
@@ -29,9 +28,8 @@ static void a_record_must_be_readable_at_the_first_checkpoint_after_the_bound(vo
     assert_int_equal(kit_finding(&kit)->subject, 2);
 }
 
-static void a_late_record_counts_without_a_further_checkpoint(void **state)
+UNIT_TEST(a_late_record_counts_without_a_further_checkpoint)
 {
-    (void)state;
     for (uint32_t seconds = 60; seconds <= 61; seconds++) {
         struct kit kit;
         cover(&kit);
@@ -44,9 +42,8 @@ static void a_late_record_counts_without_a_further_checkpoint(void **state)
     }
 }
 
-static void the_time_counts_from_the_end_of_the_last_fault(void **state)
+UNIT_TEST(the_time_counts_from_the_end_of_the_last_fault)
 {
-    (void)state;
     struct kit kit;
     cover(&kit);
     kit_wait(&kit, SECONDS(50));
@@ -59,9 +56,8 @@ static void the_time_counts_from_the_end_of_the_last_fault(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void no_time_counts_once_the_job_has_failed_for_good(void **state)
+UNIT_TEST(no_time_counts_once_the_job_has_failed_for_good)
 {
-    (void)state;
     struct kit kit;
     cover(&kit);
     kit_note(&kit, (struct journal_entry){.kind = HOST_JOB_FAILED});
@@ -84,17 +80,9 @@ static enum verdict verdict_of_drain(uint32_t accepted, nanos wait)
 }
 
 /* Goal: neither the end of a bounded input nor an idle source is taken for that. */
-static void without_checkpoints_a_record_must_not_wait_for_the_drain(void **state)
+UNIT_TEST(without_checkpoints_a_record_must_not_wait_for_the_drain)
 {
-    (void)state;
     assert_int_equal(verdict_of_drain(KIT_RECORDS, SECONDS(61)), VERDICT_VIOLATION);
     assert_int_equal(verdict_of_drain(KIT_RECORDS, 0), VERDICT_OK);
     assert_int_equal(verdict_of_drain(1, SECONDS(61)), VERDICT_OK);
 }
-
-TEST_MAIN(oracle_timely_output,
-          TEST(without_checkpoints_a_record_must_not_wait_for_the_drain),
-          TEST(no_time_counts_once_the_job_has_failed_for_good),
-          TEST(a_record_must_be_readable_at_the_first_checkpoint_after_the_bound),
-          TEST(a_late_record_counts_without_a_further_checkpoint),
-          TEST(the_time_counts_from_the_end_of_the_last_fault))

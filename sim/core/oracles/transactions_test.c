@@ -36,9 +36,8 @@ static enum verdict abandon(const struct oracle_type *type, bool after_restart)
     return kit_end(&kit, RUN_END_COMPLETE);
 }
 
-static void only_a_replaced_attempt_may_abandon_a_transaction(void **state)
+UNIT_TEST(only_a_replaced_attempt_may_abandon_a_transaction)
 {
-    (void)state;
     assert_int_equal(abandon(&oracle_no_expiry, false), VERDICT_VIOLATION);
     assert_int_equal(abandon(&oracle_no_expiry, true), VERDICT_OK);
     assert_int_equal(abandon(&oracle_no_leak, false), VERDICT_VIOLATION);
@@ -57,9 +56,8 @@ static enum verdict stall(nanos length)
     return kit_end(&kit, RUN_END_COMPLETE);
 }
 
-static void a_stall_may_reach_its_bound(void **state)
+UNIT_TEST(a_stall_may_reach_its_bound)
 {
-    (void)state;
     assert_int_equal(stall(SECONDS(2)), VERDICT_OK);
     assert_int_equal(stall(SECONDS(2) + 1), VERDICT_VIOLATION);
     assert_int_equal(stall(TIME_NEVER), VERDICT_VIOLATION);
@@ -68,9 +66,8 @@ static void a_stall_may_reach_its_bound(void **state)
     assert_int_equal(kit_end(&alone, RUN_END_COMPLETE), VERDICT_INCONCLUSIVE);
 }
 
-static void only_another_partition_may_follow_later(void **state)
+UNIT_TEST(only_another_partition_may_follow_later)
 {
-    (void)state;
     struct kit kit;
     start(&kit, &oracle_partition_atomic);
     const uint32_t commit = kit_send(&kit, kit_committer, 0);
@@ -83,9 +80,8 @@ static void only_another_partition_may_follow_later(void **state)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-static void a_record_may_be_rewritten_only_with_its_value(void **state)
+UNIT_TEST(a_record_may_be_rewritten_only_with_its_value)
 {
-    (void)state;
     struct kit kit;
     start(&kit, &oracle_value_stable);
     struct journal_entry write = {.kind = WORLD_CREATED, .record = 1, .resource = 1, .value = 7};
@@ -97,9 +93,3 @@ static void a_record_may_be_rewritten_only_with_its_value(void **state)
     (void)kit_note(&kit, write);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
-
-TEST_MAIN(transactions,
-          TEST(only_a_replaced_attempt_may_abandon_a_transaction),
-          TEST(a_stall_may_reach_its_bound),
-          TEST(only_another_partition_may_follow_later),
-          TEST(a_record_may_be_rewritten_only_with_its_value))

@@ -29,9 +29,8 @@ static uint64_t digest_number(uint32_t number)
     }
 }
 
-static void each_digest_is_new_once(void **state)
+UNIT_TEST(each_digest_is_new_once)
 {
-    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct digest_set set;
@@ -51,9 +50,8 @@ static void each_digest_is_new_once(void **state)
 }
 
 /* Goal: no bit of a digest is left out. Method: digests that differ in one bit from each other. */
-static void every_bit_counts(void **state)
+UNIT_TEST(every_bit_counts)
 {
-    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     struct digest_set set;
     digest_set_init(&set, &allocator);
@@ -65,9 +63,8 @@ static void every_bit_counts(void **state)
     digest_set_fini(&set);
 }
 
-static void without_memory_the_set_stays_as_it_is(void **state)
+UNIT_TEST(without_memory_the_set_stays_as_it_is)
 {
-    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct digest_set set;
@@ -116,9 +113,8 @@ static void give(struct bytes bytes)
     free(data);
 }
 
-static void what_was_encoded_comes_back(void **state)
+UNIT_TEST(what_was_encoded_comes_back)
 {
-    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     struct digest_set set;
     struct digest_set back;
@@ -141,9 +137,8 @@ static void what_was_encoded_comes_back(void **state)
     digest_set_fini(&back);
 }
 
-static void a_cut_or_doubled_encoding_is_refused(void **state)
+UNIT_TEST(a_cut_or_doubled_encoding_is_refused)
 {
-    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     struct digest_set set;
     digest_set_init(&set, &allocator);
@@ -165,10 +160,3 @@ static void a_cut_or_doubled_encoding_is_refused(void **state)
     give(encoded);
     digest_set_fini(&set);
 }
-
-TEST_MAIN(digest_set,
-          TEST(each_digest_is_new_once),
-          TEST(every_bit_counts),
-          TEST(without_memory_the_set_stays_as_it_is),
-          TEST(what_was_encoded_comes_back),
-          TEST(a_cut_or_doubled_encoding_is_refused))

@@ -135,7 +135,7 @@ static void explain(struct work *work)
 
 /* Goal: each choice is called what it is. Method: the first of two may be replaced by another value of
  * its draw, by two of its site and by one elsewhere; the second by nothing; a third does nothing. */
-static void required_one_of_several_and_free_are_told_apart(void **state)
+UNIT_TEST(required_one_of_several_and_free_are_told_apart)
 {
     struct world world = {
         .needed = {choice_at(8, 2), choice_at(13, 1)},
@@ -145,7 +145,6 @@ static void required_one_of_several_and_free_are_told_apart(void **state)
     };
     const struct tape_entry idle = choice_at(30, 2);
     struct work *work = work_of(&world, &idle, 1);
-    (void)state;
     explain(work);
     const struct explain_choice *first = &work->result.choices[0];
     assert_int_equal(work->result.choice_count, 3);
@@ -170,7 +169,7 @@ static void required_one_of_several_and_free_are_told_apart(void **state)
 
 /* Goal: the last chance is the last choice that saves the run. Method: two rescues behind the tape's
  * last choice; all single choices behind the later one are tried, and no more. */
-static void the_last_rescue_is_the_last_chance(void **state)
+UNIT_TEST(the_last_rescue_is_the_last_chance)
 {
     struct world world = {
         .needed = {choice_at(8, 2)},
@@ -179,7 +178,6 @@ static void the_last_rescue_is_the_last_chance(void **state)
         .rescue_count = 2,
     };
     struct work *work = work_of(&world, NULL, 0);
-    (void)state;
     explain(work);
     const struct explain_decision *decision = &work->result.decision;
     assert_true(decision->is_found);
@@ -192,11 +190,10 @@ static void the_last_rescue_is_the_last_chance(void **state)
 }
 
 /* Goal: where nothing can save the run any more, its own last choice decided. */
-static void without_a_rescue_the_last_choice_decides(void **state)
+UNIT_TEST(without_a_rescue_the_last_choice_decides)
 {
     struct world world = {.needed = {choice_at(21, 1), choice_at(8, 2)}, .needed_count = 2};
     struct work *work = work_of(&world, NULL, 0);
-    (void)state;
     explain(work);
     const struct explain_decision *decision = &work->result.decision;
     assert_true(decision->is_found);
@@ -207,11 +204,10 @@ static void without_a_rescue_the_last_choice_decides(void **state)
 }
 
 /* Goal: draws behind the violation need no runs. */
-static void what_comes_behind_the_violation_is_not_tried(void **state)
+UNIT_TEST(what_comes_behind_the_violation_is_not_tried)
 {
     struct world world = {.needed = {choice_at(8, 2)}, .needed_count = 1};
     struct work *work = work_of(&world, NULL, 0);
-    (void)state;
     work->options.decided_draw = 12;
     explain(work);
     assert_int_equal(work->result.decision.tried, 3 * 3);
@@ -220,11 +216,10 @@ static void what_comes_behind_the_violation_is_not_tried(void **state)
 }
 
 /* Goal: a run that a limit ended is no rescue and no failure. */
-static void a_limit_is_unclear(void **state)
+UNIT_TEST(a_limit_is_unclear)
 {
     struct world world = {.needed = {choice_at(8, 2)}, .needed_count = 1, .unclear_draw = 33};
     struct work *work = work_of(&world, NULL, 0);
-    (void)state;
     explain(work);
     assert_int_equal(work->result.decision.draw, 8);
     assert_int_equal(work->result.decision.unclear, 3);
@@ -232,9 +227,8 @@ static void a_limit_is_unclear(void **state)
 }
 
 /* Goal: a budget is kept, and what it leaves open is said. Method: every budget up to enough. */
-static void a_budget_is_kept_and_nothing_more_is_said(void **state)
+UNIT_TEST(a_budget_is_kept_and_nothing_more_is_said)
 {
-    (void)state;
     for (uint32_t budget = 1; budget < 300; budget += 7) {
         struct world world = {.needed = {choice_at(8, 2), choice_at(13, 1)}, .needed_count = 2};
         struct work *work = work_of(&world, NULL, 0);
@@ -248,11 +242,3 @@ static void a_budget_is_kept_and_nothing_more_is_said(void **state)
         free(work);
     }
 }
-
-TEST_MAIN(explain,
-          TEST(required_one_of_several_and_free_are_told_apart),
-          TEST(the_last_rescue_is_the_last_chance),
-          TEST(without_a_rescue_the_last_choice_decides),
-          TEST(what_comes_behind_the_violation_is_not_tried),
-          TEST(a_limit_is_unclear),
-          TEST(a_budget_is_kept_and_nothing_more_is_said))

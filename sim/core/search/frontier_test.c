@@ -176,9 +176,8 @@ static void explore(struct menu *menu, uint32_t bound, struct frontier *frontier
 
 /* --- the claims ---------------------------------------------------------------------------------- */
 
-static void every_set_of_deviations_is_met_exactly_once(void **state)
+UNIT_TEST(every_set_of_deviations_is_met_exactly_once)
 {
-    (void)state;
     for (uint32_t draws = 0; draws <= 7; draws++) {
         for (uint32_t bound = 0; bound <= 4; bound++) {
             struct menu menu = {.draws = draws};
@@ -199,9 +198,8 @@ static void every_set_of_deviations_is_met_exactly_once(void **state)
 }
 
 /* Also: within a level in the order of draws and values, which is what shards are sorted by. */
-static void fewest_deviations_come_first(void **state)
+UNIT_TEST(fewest_deviations_come_first)
 {
-    (void)state;
     struct menu menu = {.draws = 6};
     struct frontier frontier;
     explore(&menu, 4, &frontier);
@@ -217,9 +215,8 @@ static void fewest_deviations_come_first(void **state)
 }
 
 /* The next level's size is known when a level is done, and what is promised is what comes. */
-static void the_size_of_the_next_level_is_known(void **state)
+UNIT_TEST(the_size_of_the_next_level_is_known)
 {
-    (void)state;
     struct menu menu = {.draws = 6};
     struct frontier frontier;
     uint64_t promised = 1;
@@ -245,9 +242,8 @@ static void the_size_of_the_next_level_is_known(void **state)
 }
 
 /* A thing's place does not depend on which one was asked for before. */
-static void a_thing_is_found_from_anywhere(void **state)
+UNIT_TEST(a_thing_is_found_from_anywhere)
 {
-    (void)state;
     struct menu menu = {.draws = 7};
     struct frontier frontier;
     start(&frontier, &menu, 3, 1, 1);
@@ -266,9 +262,8 @@ static void a_thing_is_found_from_anywhere(void **state)
     frontier_fini(&frontier);
 }
 
-static void shards_share_out_all_things_and_their_counts_add_up(void **state)
+UNIT_TEST(shards_share_out_all_things_and_their_counts_add_up)
 {
-    (void)state;
     struct menu menu = {.draws = 6};
     struct frontier whole;
     explore(&menu, 3, &whole);
@@ -345,9 +340,8 @@ static void board_visit(
     board_fill((uint8_t)(node[0] + (right ? 1 : 0)), (uint8_t)(node[1] + (right ? 0 : 1)), found);
 }
 
-static void what_is_equal_is_gone_on_from_once(void **state)
+UNIT_TEST(what_is_equal_is_gone_on_from_once)
 {
-    (void)state;
     const struct frontier_options options = {
         .allocator = allocator_of_malloc(),
         .space = {.node_size = 2, .folds = true, .root = board_root, .visit = board_visit},
@@ -411,9 +405,8 @@ static void go_in_strides(
 }
 
 /* A stop loses nothing and makes nothing twice, also of a shard. */
-static void stopping_anywhere_changes_nothing(void **state)
+UNIT_TEST(stopping_anywhere_changes_nothing)
 {
-    (void)state;
     for (uint32_t shards = 1; shards <= 3; shards++) {
         struct menu menu = {.draws = 5};
         struct frontier whole;
@@ -447,9 +440,8 @@ static enum err decode(struct bytes bytes, struct menu *menu, uint32_t bound, ui
     return error;
 }
 
-static void a_cut_frontier_is_refused(void **state)
+UNIT_TEST(a_cut_frontier_is_refused)
 {
-    (void)state;
     struct menu menu = {.draws = 4};
     struct frontier frontier;
     start(&frontier, &menu, 3, 1, 1);
@@ -467,9 +459,8 @@ static void a_cut_frontier_is_refused(void **state)
 
 /* Goal: bytes that pass for a frontier never crash the reader. Method: change each byte in turn; the
  * checksum of the file is not this module's. */
-static void a_damaged_frontier_does_no_harm(void **state)
+UNIT_TEST(a_damaged_frontier_does_no_harm)
 {
-    (void)state;
     struct menu menu = {.draws = 4};
     struct frontier frontier;
     start(&frontier, &menu, 3, 1, 1);
@@ -489,9 +480,8 @@ static void a_damaged_frontier_does_no_harm(void **state)
     frontier_fini(&frontier);
 }
 
-static void out_of_memory_is_told(void **state)
+UNIT_TEST(out_of_memory_is_told)
 {
-    (void)state;
     struct menu menu = {.draws = 6};
     bool was_enough = false;
     for (uint64_t nth = 1; !was_enough; nth++) {
@@ -514,15 +504,3 @@ static void out_of_memory_is_told(void **state)
         assert_int_equal(memory.live, 0);
     }
 }
-
-TEST_MAIN(frontier,
-          TEST(every_set_of_deviations_is_met_exactly_once),
-          TEST(fewest_deviations_come_first),
-          TEST(the_size_of_the_next_level_is_known),
-          TEST(a_thing_is_found_from_anywhere),
-          TEST(shards_share_out_all_things_and_their_counts_add_up),
-          TEST(what_is_equal_is_gone_on_from_once),
-          TEST(stopping_anywhere_changes_nothing),
-          TEST(a_cut_frontier_is_refused),
-          TEST(a_damaged_frontier_does_no_harm),
-          TEST(out_of_memory_is_told))

@@ -9,9 +9,8 @@
 
 #define CAPACITY ((size_t)8192)
 
-static void all_that_was_handed_out_and_the_account_of_it_come_back(void **state)
+UNIT_TEST(all_that_was_handed_out_and_the_account_of_it_come_back)
 {
-    (void)state;
     uint8_t *memory = malloc(2 * CAPACITY);
     assert_non_null(memory);
     struct arena arena;
@@ -47,9 +46,8 @@ static void all_that_was_handed_out_and_the_account_of_it_come_back(void **state
     free(memory);
 }
 
-static void what_does_not_fit_or_is_of_another_arena_is_a_bug(void **state)
+UNIT_TEST(what_does_not_fit_or_is_of_another_arena_is_a_bug)
 {
-    (void)state;
     uint8_t *memory = malloc(3 * CAPACITY);
     assert_non_null(memory);
     struct arena arena;
@@ -65,7 +63,3 @@ static void what_does_not_fit_or_is_of_another_arena_is_a_bug(void **state)
     expect_check_failure(snapshot_save(&snapshot, &arena));
     free(memory);
 }
-
-TEST_MAIN(snapshot,
-          TEST(all_that_was_handed_out_and_the_account_of_it_come_back),
-          TEST(what_does_not_fit_or_is_of_another_arena_is_a_bug))

@@ -8,9 +8,8 @@
 #include <string.h>
 
 /* Every lane there is: its parts come back, and its name reads as the same lane. */
-static void every_lane_survives_its_name(void **state)
+UNIT_TEST(every_lane_survives_its_name)
 {
-    (void)state;
     for (uint32_t kind = LANE_NONE + 1; kind < LANE_KIND_COUNT; kind++) {
         for (uint32_t index = 0; index <= LANE_INDEX_MAX; index++) {
             const lane who = lane_make((enum lane_kind)kind, index);
@@ -26,9 +25,8 @@ static void every_lane_survives_its_name(void **state)
     }
 }
 
-static void names_read_as_documented(void **state)
+UNIT_TEST(names_read_as_documented)
 {
-    (void)state;
     char name[LANE_NAME_SIZE];
 
     lane_name(lane_make(LANE_WRITER, 0), name);
@@ -40,9 +38,8 @@ static void names_read_as_documented(void **state)
 }
 
 /* Every other spelling is refused, and the output stays as it was. */
-static void other_spellings_are_invalid(void **state)
+UNIT_TEST(other_spellings_are_invalid)
 {
-    (void)state;
     static const char *const bad[] = {
         "",
         "writer",
@@ -76,17 +73,10 @@ static void other_spellings_are_invalid(void **state)
     }
 }
 
-static void a_lane_out_of_range_is_a_broken_invariant(void **state)
+UNIT_TEST(a_lane_out_of_range_is_a_broken_invariant)
 {
-    (void)state;
     expect_check_failure((void)lane_make(LANE_NONE, 0));
     expect_check_failure((void)lane_make(LANE_KIND_COUNT, 0));
     expect_check_failure((void)lane_make(LANE_WRITER, LANE_INDEX_MAX + 1));
     expect_check_failure((void)lane_kind_of(UINT16_MAX));
 }
-
-TEST_MAIN(lane,
-          TEST(every_lane_survives_its_name),
-          TEST(names_read_as_documented),
-          TEST(other_spellings_are_invalid),
-          TEST(a_lane_out_of_range_is_a_broken_invariant))

@@ -116,9 +116,8 @@ static void assert_fault_is_told(const struct read *read)
     assert_int_equal(read->header.scenario[0], 0);
 }
 
-static void text_reads_and_writes_as_documented(void **state)
+UNIT_TEST(text_reads_and_writes_as_documented)
 {
-    (void)state;
     struct read read;
     uint8_t memory[TEXT_CAPACITY];
 
@@ -140,9 +139,8 @@ static void text_reads_and_writes_as_documented(void **state)
 }
 
 /* Goal: what a kept tape is to show comes back as it was written. Method: text to tape to text. */
-static void what_a_kept_tape_must_show_comes_back(void **state)
+UNIT_TEST(what_a_kept_tape_must_show_comes_back)
 {
-    (void)state;
     static const char kept[] = "sinkproof-tape 1\n"
                                "scenario cloudtasks/exactly-once\n"
                                "identity 0x000000000000002a\n"
@@ -165,9 +163,8 @@ static void what_a_kept_tape_must_show_comes_back(void **state)
                        BYTES_LITERAL(kept));
 }
 
-static void comments_blanks_and_line_ends_are_free(void **state)
+UNIT_TEST(comments_blanks_and_line_ends_are_free)
 {
-    (void)state;
     struct read read;
     struct read other;
 
@@ -192,9 +189,8 @@ static void comments_blanks_and_line_ends_are_free(void **state)
 }
 
 /* Names may hold blanks and '#'; a last line needs no newline once it is right. */
-static void header_names_are_taken_as_they_are(void **state)
+UNIT_TEST(header_names_are_taken_as_they_are)
 {
-    (void)state;
     struct read read;
 
     read_text(MAGIC "scenario my files/a #1.json\nidentity 0x0\nend 0", &read);
@@ -205,9 +201,8 @@ static void header_names_are_taken_as_they_are(void **state)
 }
 
 /* What cannot be on a line is written so that the text can be read again. */
-static void a_written_header_name_stays_on_its_line(void **state)
+UNIT_TEST(a_written_header_name_stays_on_its_line)
 {
-    (void)state;
     const struct tape tape = {.identity = UINT64_MAX};
     const struct tape_header header = {.scenario = "a\nb\tc"};
     uint8_t memory[TEXT_CAPACITY];
@@ -219,9 +214,8 @@ static void a_written_header_name_stays_on_its_line(void **state)
     assert_int_equal(read.tape.identity, UINT64_MAX);
 }
 
-static void writing_measures_when_there_is_no_room(void **state)
+UNIT_TEST(writing_measures_when_there_is_no_room)
 {
-    (void)state;
     struct read read;
     struct byte_writer writer;
     uint8_t memory[16] = {0};
@@ -235,9 +229,8 @@ static void writing_measures_when_there_is_no_room(void **state)
     }
 }
 
-static void what_the_registry_does_not_know_is_not_written(void **state)
+UNIT_TEST(what_the_registry_does_not_know_is_not_written)
 {
-    (void)state;
     const struct tape_entry good = {
         .key = 0x1000, .lane = lane_make(LANE_WRITER, 0), .bound = 4, .value = 1};
     struct tape_entry entry = good;
@@ -257,9 +250,8 @@ static void what_the_registry_does_not_know_is_not_written(void **state)
 }
 
 /* Each kind of bad line, with the code, the line and the heart of its message. */
-static void bad_lines_are_told_apart(void **state)
+UNIT_TEST(bad_lines_are_told_apart)
 {
-    (void)state;
     static const struct {
         const char *text;
         enum err err;
@@ -348,9 +340,8 @@ static void bad_lines_are_told_apart(void **state)
 }
 
 /* A NUL, and bytes above 127, are data like any other. */
-static void foreign_bytes_are_told_in_ascii(void **state)
+UNIT_TEST(foreign_bytes_are_told_in_ascii)
 {
-    (void)state;
     static const uint8_t text[] = "sinkproof-tape 1\nidentity 0x1\n\0\xff\xc3+/\n";
     struct read read;
 
@@ -360,9 +351,8 @@ static void foreign_bytes_are_told_in_ascii(void **state)
     assert_fault_is_told(&read);
 }
 
-static void more_entries_than_room_is_a_limit(void **state)
+UNIT_TEST(more_entries_than_room_is_a_limit)
 {
-    (void)state;
     struct tape_entry entries[2];
     struct tape tape = {.entries = entries, .capacity = 2, .count = 1, .identity = 8};
     struct tape_header header = {.profile = "kept"};
@@ -378,9 +368,8 @@ static void more_entries_than_room_is_a_limit(void **state)
 }
 
 /* The menu has grown or shrunk since: the name decides, the old size stays as the bound. */
-static void a_menu_of_another_size_is_read_by_name(void **state)
+UNIT_TEST(a_menu_of_another_size_is_read_by_name)
 {
-    (void)state;
     static const struct choice_outcome grown_outcomes[] = {
         {"ok", 1, FAULT_NONE, NULL},
         {"new", 1, FAULT_CRASH, "X"},
@@ -427,9 +416,8 @@ static void a_menu_of_another_size_is_read_by_name(void **state)
 }
 
 /* Draw from both sites until the tape holds some entries; then text and back, and replay. */
-static void record_text_read_replay_is_equal(void **state)
+UNIT_TEST(record_text_read_replay_is_equal)
 {
-    (void)state;
     void *run_memory = malloc(MEMORY_SIZE);
     uint8_t memory[TEXT_CAPACITY];
     struct arena arena;
@@ -475,9 +463,8 @@ static void record_text_read_replay_is_equal(void **state)
 }
 
 /* Cut at every byte: only the last newline can be missed; all else is told as truncated. */
-static void every_cut_is_noticed(void **state)
+UNIT_TEST(every_cut_is_noticed)
 {
-    (void)state;
     const size_t size = strlen(sample);
 
     for (size_t cut = 0; cut < size; cut++) {
@@ -495,9 +482,8 @@ static void every_cut_is_noticed(void **state)
 }
 
 /* Take each line out: an entry's is missed by the end line, a required one by the order. */
-static void every_lost_line_is_noticed(void **state)
+UNIT_TEST(every_lost_line_is_noticed)
 {
-    (void)state;
     const char *line = sample;
 
     for (uint32_t number = 1; *line != '\0'; number++) {
@@ -519,9 +505,8 @@ static void every_lost_line_is_noticed(void **state)
 
 /* Every single-byte change of the sample, all 255 of each place: an error that is told, or a tape
  * that writes and reads as itself. */
-static void every_changed_byte_is_an_error_or_another_tape(void **state)
+UNIT_TEST(every_changed_byte_is_an_error_or_another_tape)
 {
-    (void)state;
     uint8_t memory[TEXT_CAPACITY];
     uint8_t text[sizeof(sample)];
     const size_t size = strlen(sample);
@@ -551,9 +536,8 @@ static void every_changed_byte_is_an_error_or_another_tape(void **state)
 }
 
 /* Random bytes, and random pieces of a tape in random order, never do more than fail. */
-static void rubbish_is_an_error(void **state)
+UNIT_TEST(rubbish_is_an_error)
 {
-    (void)state;
     uint8_t text[256];
 
     for (uint64_t round = 0; round < 20000; round++) {
@@ -581,9 +565,8 @@ static struct tape read_fuzz(struct bytes source, struct tape_entry *entries, ui
 }
 
 /* Any bytes give a valid tape, and the tape written gives itself. */
-static void any_bytes_are_a_fuzz_tape(void **state)
+UNIT_TEST(any_bytes_are_a_fuzz_tape)
 {
-    (void)state;
     for (uint64_t round = 0; round < 5000; round++) {
         uint8_t source[200];
         uint8_t written[200];
@@ -623,9 +606,8 @@ static void any_bytes_are_a_fuzz_tape(void **state)
 }
 
 /* The layout is fixed, because corpora are kept. */
-static void the_fuzz_layout_is_pinned(void **state)
+UNIT_TEST(the_fuzz_layout_is_pinned)
 {
-    (void)state;
     static const uint8_t source[] = {
         0x00, 0x10, 0x01, 0x20, 0x03, 0x00, 0x00, 0x02, /* known site, writer1, 3, 2 */
         0x05, 0x00, 0x00, 0x00, 0xff, 0xff, 0xff, 0x03, /* 5 modulo 2 is crash, kind 0, 3 % 2 */
@@ -646,9 +628,8 @@ static void the_fuzz_layout_is_pinned(void **state)
     assert_int_equal(read_fuzz((struct bytes){source, sizeof(source)}, entries, 1).count, 1);
 }
 
-static void a_fuzz_tape_leaves_out_what_it_cannot_hold(void **state)
+UNIT_TEST(a_fuzz_tape_leaves_out_what_it_cannot_hold)
 {
-    (void)state;
     struct read read;
     struct byte_writer writer;
     uint8_t memory[64];
@@ -663,9 +644,8 @@ static void a_fuzz_tape_leaves_out_what_it_cannot_hold(void **state)
     assert_true(same_entry(&entries[1], &read.entries[1]));
 }
 
-static void an_empty_registry_reads_no_fuzz_tape(void **state)
+UNIT_TEST(an_empty_registry_reads_no_fuzz_tape)
 {
-    (void)state;
     const struct choice_registry none = {0};
     struct tape_entry entries[2];
     struct tape tape = {.entries = entries, .capacity = 2};
@@ -673,25 +653,3 @@ static void an_empty_registry_reads_no_fuzz_tape(void **state)
     tape_read_fuzz(BYTES_LITERAL("0123456789abcdef"), &none, &tape);
     assert_int_equal(tape.count, 0);
 }
-
-TEST_MAIN(tape,
-          TEST(text_reads_and_writes_as_documented),
-          TEST(comments_blanks_and_line_ends_are_free),
-          TEST(what_a_kept_tape_must_show_comes_back),
-          TEST(header_names_are_taken_as_they_are),
-          TEST(a_written_header_name_stays_on_its_line),
-          TEST(writing_measures_when_there_is_no_room),
-          TEST(what_the_registry_does_not_know_is_not_written),
-          TEST(bad_lines_are_told_apart),
-          TEST(foreign_bytes_are_told_in_ascii),
-          TEST(more_entries_than_room_is_a_limit),
-          TEST(a_menu_of_another_size_is_read_by_name),
-          TEST(record_text_read_replay_is_equal),
-          TEST(every_cut_is_noticed),
-          TEST(every_lost_line_is_noticed),
-          TEST(every_changed_byte_is_an_error_or_another_tape),
-          TEST(rubbish_is_an_error),
-          TEST(any_bytes_are_a_fuzz_tape),
-          TEST(the_fuzz_layout_is_pinned),
-          TEST(a_fuzz_tape_leaves_out_what_it_cannot_hold),
-          TEST(an_empty_registry_reads_no_fuzz_tape))

@@ -40,9 +40,8 @@ static const char *const values[][2] = {
     {"id,cents\n{n},5\n", "@data=id,cents |@data={n},5 |"},
 };
 
-static void a_value_has_one_part_for_each_message(void **state)
+UNIT_TEST(a_value_has_one_part_for_each_message)
 {
-    (void)state;
     struct text_pool pool = {0};
     for (size_t i = 0; i < ARRAY_COUNT(values); i++) {
         assert_string_equal(printed(&pool, markers_fill(&pool, bytes_of_text(values[i][0]), 1)),
@@ -51,9 +50,8 @@ static void a_value_has_one_part_for_each_message(void **state)
     text_pool_fini(&pool);
 }
 
-static void damaged_values_keep_their_marker_and_variants_their_form(void **state)
+UNIT_TEST(damaged_values_keep_their_marker_and_variants_their_form)
 {
-    (void)state;
     for (uint64_t seed = 1; seed <= 3000; seed++) {
         struct text_pool pool = {0};
         const uint64_t random = digest_mix(seed);
@@ -70,9 +68,8 @@ static void damaged_values_keep_their_marker_and_variants_their_form(void **stat
     }
 }
 
-static void names_match_patterns_and_flags(void **state)
+UNIT_TEST(names_match_patterns_and_flags)
 {
-    (void)state;
     struct text_pool pool = {0};
     assert_string_equal(names_pattern(&pool, BYTES_LITERAL("tmp_123e4567-dead-42d3_rows_2027")),
                         "tmp_#_rows_#");
@@ -96,9 +93,8 @@ varied(struct text_pool *pool, const char *content, enum setup_syntax syntax, ui
     return text;
 }
 
-static void a_variant_of_a_setup_changes_only_its_values(void **state)
+UNIT_TEST(a_variant_of_a_setup_changes_only_its_values)
 {
-    (void)state;
     static const char json[] =
         "{\"k\": \"acme\", \"id\": \"o-{n}\", \"m\": {n}, \"v\": [\"gold\", 12, true]}";
     static const char sql[] =
@@ -120,9 +116,3 @@ static void a_variant_of_a_setup_changes_only_its_values(void **state)
                         "acme,fold\n");
     text_pool_fini(&pool);
 }
-
-TEST_MAIN(contents,
-          TEST(a_value_has_one_part_for_each_message),
-          TEST(damaged_values_keep_their_marker_and_variants_their_form),
-          TEST(names_match_patterns_and_flags),
-          TEST(a_variant_of_a_setup_changes_only_its_values))

@@ -30,9 +30,8 @@ static struct holdings *with_large_setup(void)
     return holdings;
 }
 
-static void a_write_or_deletion_finds_what_was_in_its_place(void **state)
+UNIT_TEST(a_write_or_deletion_finds_what_was_in_its_place)
 {
-    (void)state;
     struct holdings *holdings = with_large_setup();
     const struct holding *written = change(holdings, HOLDINGS_GIVEN_MAX + 1, "{\"cents\":9}", 1);
     const struct holding *given = holdings->woken_or_null;
@@ -45,9 +44,8 @@ static void a_write_or_deletion_finds_what_was_in_its_place(void **state)
     holdings_destroy(holdings);
 }
 
-static void an_untouched_place_is_known_after_the_run(void **state)
+UNIT_TEST(an_untouched_place_is_known_after_the_run)
 {
-    (void)state;
     struct holdings *touched = with_large_setup();
     struct holdings *untouched = with_large_setup();
     holdings_end(untouched);
@@ -57,7 +55,3 @@ static void an_untouched_place_is_known_after_the_run(void **state)
     holdings_destroy(touched);
     holdings_destroy(untouched);
 }
-
-TEST_MAIN(dormant,
-          TEST(a_write_or_deletion_finds_what_was_in_its_place),
-          TEST(an_untouched_place_is_known_after_the_run))

@@ -32,9 +32,8 @@ static const char *random_text(struct text_pool *texts, uint64_t *seed, const ch
     return text;
 }
 
-static void shell_text_gives_the_words_that_a_shell_would(void **state)
+UNIT_TEST(shell_text_gives_the_words_that_a_shell_would)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"a && b || c; d | e # f\ng &", "[a][b][c][d][e][g]"},
         {"a $TWO \"$TWO\" '$TWO' $NONE ${NONE:-c}d", "[a a b 'a b' '$TWO' cd]"},
@@ -49,9 +48,8 @@ static void shell_text_gives_the_words_that_a_shell_would(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_quoted_word_is_read_back(void **state)
+UNIT_TEST(a_quoted_word_is_read_back)
 {
-    (void)state;
     uint64_t seed = 1;
     for (uint32_t i = 0; i < ROUNDS; i++) {
         struct text_pool texts = {0};
@@ -62,9 +60,8 @@ static void a_quoted_word_is_read_back(void **state)
     }
 }
 
-static void damage_before_an_instruction_does_not_hide_it(void **state)
+UNIT_TEST(damage_before_an_instruction_does_not_hide_it)
 {
-    (void)state;
     uint64_t seed = 2;
     for (uint32_t i = 0; i < ROUNDS; i++) {
         struct text_pool texts = {0};
@@ -79,8 +76,3 @@ static void damage_before_an_instruction_does_not_hide_it(void **state)
         text_pool_fini(&texts);
     }
 }
-
-TEST_MAIN(readers,
-          TEST(shell_text_gives_the_words_that_a_shell_would),
-          TEST(a_quoted_word_is_read_back),
-          TEST(damage_before_an_instruction_does_not_hide_it))

@@ -105,9 +105,8 @@ static uint32_t stored(const struct client *client)
     return count;
 }
 
-static void each_fault_has_its_form_and_its_effect(void **state)
+UNIT_TEST(each_fault_has_its_form_and_its_effect)
 {
-    (void)state;
     static const struct {
         const char *script;
         uint32_t status;
@@ -142,9 +141,8 @@ static void each_fault_has_its_form_and_its_effect(void **state)
 }
 
 /* The counts of stored messages: after the retry, the next write, a pause and a write, and the end. */
-static void a_late_write_lands_on_its_event(void **state)
+UNIT_TEST(a_late_write_lands_on_its_event)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"Publish=applied_later", "1 3 4 4"},
         {"Publish=applied_after_restart", "1 2 4 4"},
@@ -180,9 +178,8 @@ static struct served_verdict write_all(struct client *client, uint32_t count, ui
     return end(client, CLIENT_END_OTHER);
 }
 
-static void the_first_seed_reaches_the_last_call_of_a_long_run(void **state)
+UNIT_TEST(the_first_seed_reaches_the_last_call_of_a_long_run)
 {
-    (void)state;
     struct client client;
     start(&client, "seed", "1", 1000);
     const struct served_verdict verdict = write_all(&client, 1000, 999);
@@ -192,9 +189,8 @@ static void the_first_seed_reaches_the_last_call_of_a_long_run(void **state)
     stop(&client);
 }
 
-static void no_seed_blames_a_correct_client(void **state)
+UNIT_TEST(no_seed_blames_a_correct_client)
 {
-    (void)state;
     for (uint32_t seed = 1; seed <= 200; seed++) {
         const uint32_t records = seed <= 40 ? 30 : 2; /* a short run must get a fault too */
         struct client client;
@@ -229,9 +225,8 @@ static struct trial_result run_trial(void *context, const struct fault_trial *tr
     return result;
 }
 
-static void explore_tries_every_fault_on_the_first_middle_and_last_call(void **state)
+UNIT_TEST(explore_tries_every_fault_on_the_first_middle_and_last_call)
 {
-    (void)state;
     for (uint32_t careless_at = 0; careless_at <= 60; careless_at += 20) {
         struct exploration exploration = {.careless_at = careless_at};
         struct text_pool pool = {0};
@@ -277,9 +272,8 @@ static struct trial_result run_rewriting(void *context, const struct fault_trial
     return result;
 }
 
-static void explore_reaches_the_true_last_call_and_holds_one_write_at_a_time(void **state)
+UNIT_TEST(explore_reaches_the_true_last_call_and_holds_one_write_at_a_time)
 {
-    (void)state;
     struct rewriting rewriting = {.runs = ""};
     explore(&rewriting.coverage, &rewriting, run_rewriting);
     for (uint32_t nth = 1; nth <= 9; nth += 4) {
@@ -294,9 +288,8 @@ static void explore_reaches_the_true_last_call_and_holds_one_write_at_a_time(voi
     text_pool_fini(&rewriting.texts);
 }
 
-static void a_client_may_stop_only_after_a_severe_fault(void **state)
+UNIT_TEST(a_client_may_stop_only_after_a_severe_fault)
 {
-    (void)state;
     static const char *const scripts[] = {"Publish=refused_unavailable",
                                           "Publish=refused_permission",
                                           "Publish=outage_past_retries",
@@ -314,9 +307,8 @@ static void a_client_may_stop_only_after_a_severe_fault(void **state)
     }
 }
 
-static void a_write_that_is_refused_at_every_restart_is_stuck(void **state)
+UNIT_TEST(a_write_that_is_refused_at_every_restart_is_stuck)
 {
-    (void)state;
     struct client client;
     start(&client, "faults", "none", 2);
     assert_int_equal(publish(&client, 0), 200);
@@ -327,9 +319,8 @@ static void a_write_that_is_refused_at_every_restart_is_stuck(void **state)
     stop(&client);
 }
 
-static void a_reset_starts_afresh_with_other_settings(void **state)
+UNIT_TEST(a_reset_starts_afresh_with_other_settings)
 {
-    (void)state;
     struct client client;
     start(&client, "faults", "none", 2);
     assert_int_equal(publish(&client, 1), 200);
@@ -347,9 +338,8 @@ static void a_reset_starts_afresh_with_other_settings(void **state)
     stop(&client);
 }
 
-static void a_script_that_cannot_fire_is_refused_or_explained(void **state)
+UNIT_TEST(a_script_that_cannot_fire_is_refused_or_explained)
 {
-    (void)state;
     struct client client;
     start(&client, "faults", "Publish=goaway", 1);
     assert_int_equal(publish(&client, 0), 200);
@@ -363,9 +353,8 @@ static void a_script_that_cannot_fire_is_refused_or_explained(void **state)
     stop(&client);
 }
 
-static void a_silent_stream_is_reset_after_half_a_minute(void **state)
+UNIT_TEST(a_silent_stream_is_reset_after_half_a_minute)
 {
-    (void)state;
     struct client client;
     start(&client, "faults", "AppendRows=silent_not_applied", 1);
     client.status = PENDING;
@@ -383,9 +372,8 @@ static void a_silent_stream_is_reset_after_half_a_minute(void **state)
     stop(&client);
 }
 
-static void every_kind_of_destination_can_be_declared(void **state)
+UNIT_TEST(every_kind_of_destination_can_be_declared)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"locations/l/queues/q", ""},
         {"instances/i/tables/t", "a b"},
@@ -408,9 +396,8 @@ static void every_kind_of_destination_can_be_declared(void **state)
     stop(&client);
 }
 
-static void the_seed_for_partial_failures_is_not_spent_on_a_quota(void **state)
+UNIT_TEST(the_seed_for_partial_failures_is_not_spent_on_a_quota)
 {
-    (void)state;
     struct client client;
     start(&client, "seed", "4", 2);
     assert_int_equal(post(&client,
@@ -425,18 +412,3 @@ static void the_seed_for_partial_failures_is_not_spent_on_a_quota(void **state)
     assert_non_null(strstr(client.body, "insertErrors"));
     stop(&client);
 }
-
-TEST_MAIN(faults,
-          TEST(each_fault_has_its_form_and_its_effect),
-          TEST(a_late_write_lands_on_its_event),
-          TEST(the_first_seed_reaches_the_last_call_of_a_long_run),
-          TEST(the_seed_for_partial_failures_is_not_spent_on_a_quota),
-          TEST(no_seed_blames_a_correct_client),
-          TEST(explore_tries_every_fault_on_the_first_middle_and_last_call),
-          TEST(explore_reaches_the_true_last_call_and_holds_one_write_at_a_time),
-          TEST(a_client_may_stop_only_after_a_severe_fault),
-          TEST(a_write_that_is_refused_at_every_restart_is_stuck),
-          TEST(a_reset_starts_afresh_with_other_settings),
-          TEST(a_script_that_cannot_fire_is_refused_or_explained),
-          TEST(a_silent_stream_is_reset_after_half_a_minute),
-          TEST(every_kind_of_destination_can_be_declared))

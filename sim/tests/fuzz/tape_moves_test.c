@@ -106,9 +106,8 @@ typedef bool move_function(struct tape_moves *moves);
 
 /* Goal: what comes onto a tape was offered there, and the number of entries is what the move says.
  * Method: many numbers. */
-static void moves_put_on_a_tape_what_was_offered(void **state)
+UNIT_TEST(moves_put_on_a_tape_what_was_offered)
 {
-    (void)state;
     static const struct {
         move_function *move;
         uint32_t count;
@@ -141,9 +140,8 @@ static void moves_put_on_a_tape_what_was_offered(void **state)
 
 /* Goal: what happens once goes on happening. Method: a tape of one entry, extended by any number of draws; all
  * of them are of its site and lane and follow it, and none is left out. */
-static void an_entry_is_extended_to_the_draws_that_follow(void **state)
+UNIT_TEST(an_entry_is_extended_to_the_draws_that_follow)
 {
-    (void)state;
     uint32_t longest = 0;
     for (uint64_t random = 0; random < ROUNDS; random++) {
         struct work work;
@@ -163,9 +161,8 @@ static void an_entry_is_extended_to_the_draws_that_follow(void **state)
 }
 
 /* Goal: a swap of two ready events is a draw of the scheduler's. */
-static void a_swap_is_a_draw_of_the_scheduler(void **state)
+UNIT_TEST(a_swap_is_a_draw_of_the_scheduler)
 {
-    (void)state;
     struct work work;
     start(&work, 1);
     assert_true(tape_moves_swap(&work.moves));
@@ -174,9 +171,8 @@ static void a_swap_is_a_draw_of_the_scheduler(void **state)
 }
 
 /* Goal: where there is a crash, the crash is what moves, to where it was offered. */
-static void a_crash_moves_to_another_point(void **state)
+UNIT_TEST(a_crash_moves_to_another_point)
 {
-    (void)state;
     for (uint64_t random = 0; random < ROUNDS; random++) {
         struct work work;
         start(&work, random);
@@ -188,9 +184,8 @@ static void a_crash_moves_to_another_point(void **state)
 }
 
 /* Goal: what one request drew can go as a whole, and each entry alone. */
-static void a_span_goes_as_a_whole(void **state)
+UNIT_TEST(a_span_goes_as_a_whole)
 {
-    (void)state;
     uint32_t by_count[ENTRY_MAX] = {0};
     for (uint64_t random = 0; random < ROUNDS; random++) {
         struct work work;
@@ -208,9 +203,8 @@ static void a_span_goes_as_a_whole(void **state)
 }
 
 /* Goal: what no draw met goes, and nothing else. */
-static void what_no_draw_met_is_pruned(void **state)
+UNIT_TEST(what_no_draw_met_is_pruned)
 {
-    (void)state;
     struct work work;
     start(&work, 1);
     assert_false(tape_moves_prune(&work.moves));
@@ -221,9 +215,8 @@ static void what_no_draw_met_is_pruned(void **state)
 }
 
 /* Goal: of an empty tape and nothing offered nothing comes, and no move goes astray. */
-static void nothing_comes_of_nothing(void **state)
+UNIT_TEST(nothing_comes_of_nothing)
 {
-    (void)state;
     static move_function *const all[] = {
         tape_moves_insert,
         tape_moves_delete,
@@ -254,9 +247,8 @@ static void nothing_comes_of_nothing(void **state)
 }
 
 /* Goal: any moves, one after the other, leave a tape sound and within its capacity. */
-static void moves_in_a_row_leave_a_tape_sound(void **state)
+UNIT_TEST(moves_in_a_row_leave_a_tape_sound)
 {
-    (void)state;
     struct work work;
     start(&work, 11);
     for (uint32_t i = 0; i < 20 * ROUNDS; i++) {
@@ -266,9 +258,8 @@ static void moves_in_a_row_leave_a_tape_sound(void **state)
 }
 
 /* Goal: a splice takes of both, no draw twice, and of the first tape what it names first. */
-static void a_splice_is_of_both(void **state)
+UNIT_TEST(a_splice_is_of_both)
 {
-    (void)state;
     struct tape_entry others[] = {
         {.key = 0x1000, .lane = WRITER, .ordinal = 0, .bound = 4, .value = 1},
         {.key = 0x1000, .lane = WRITER, .ordinal = 2, .bound = 4, .value = 1},
@@ -294,14 +285,3 @@ static void a_splice_is_of_both(void **state)
     }
     assert_true(of_both > ROUNDS / 10);
 }
-
-TEST_MAIN(tape_moves,
-          TEST(moves_put_on_a_tape_what_was_offered),
-          TEST(an_entry_is_extended_to_the_draws_that_follow),
-          TEST(a_swap_is_a_draw_of_the_scheduler),
-          TEST(a_crash_moves_to_another_point),
-          TEST(a_span_goes_as_a_whole),
-          TEST(what_no_draw_met_is_pruned),
-          TEST(nothing_comes_of_nothing),
-          TEST(moves_in_a_row_leave_a_tape_sound),
-          TEST(a_splice_is_of_both))

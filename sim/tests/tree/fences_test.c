@@ -416,9 +416,8 @@ static void walk_folder(struct walk *walk, const char *folder)
     }
 }
 
-static void the_judge_names_no_service(void **state)
+UNIT_TEST(the_judge_names_no_service)
 {
-    (void)state;
     static const char path[] = "sim/judge/learned/totals.c";
     assert_non_null(service_violation(path, "if (holding->form == &stored_kafka) {"));
     assert_non_null(service_violation(path, "#include \"models/bigquery/bigquery.h\""));
@@ -426,7 +425,7 @@ static void the_judge_names_no_service(void **state)
 }
 
 /* Goal: what the rule forbids is caught. Method: plant one violation of each kind in a string. */
-static void a_planted_violation_is_caught(void **state)
+UNIT_TEST(a_planted_violation_is_caught)
 {
     static const struct {
         const char *path;
@@ -477,7 +476,6 @@ static void a_planted_violation_is_caught(void **state)
         {"sim/core/clock.c", "#include CLOCK_HEADER"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(planted); i++) {
         if (include_violation(planted[i].path, planted[i].line) == NULL) {
             fail_msg("not caught: %s: %s", planted[i].path, planted[i].line);
@@ -486,7 +484,7 @@ static void a_planted_violation_is_caught(void **state)
 }
 
 /* Goal: what the rule allows is let through. Method: the other side of each boundary. */
-static void an_allowed_include_passes(void **state)
+UNIT_TEST(an_allowed_include_passes)
 {
     static const struct {
         const char *path;
@@ -515,7 +513,6 @@ static void an_allowed_include_passes(void **state)
         {"sim/core/world.c", "/* Nothing here may include \"models/model.h\". */"},
     };
 
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(allowed); i++) {
         const char *violation = include_violation(allowed[i].path, allowed[i].line);
         if (violation != NULL) {
@@ -525,9 +522,8 @@ static void an_allowed_include_passes(void **state)
 }
 
 /* Goal: two headers never share a guard. Method: both sides of the rule that derives it. */
-static void a_guard_is_the_path_in_capitals(void **state)
+UNIT_TEST(a_guard_is_the_path_in_capitals)
 {
-    (void)state;
     assert_true(opens_guard("sim/core/engine/task.h", "#ifndef SIM_CORE_ENGINE_TASK_H\n"));
     assert_true(opens_guard("sinks/sink.h", "#ifndef SINKS_SINK_H\r\n"));
     assert_false(opens_guard("sim/core/engine/task.h", "#ifndef SIM_TASK_H\n"));
@@ -536,12 +532,11 @@ static void a_guard_is_the_path_in_capitals(void **state)
 }
 
 /* Goal: the tree keeps the rules. Method: every line of every source file. */
-static void the_tree_keeps_the_rules(void **state)
+UNIT_TEST(the_tree_keeps_the_rules)
 {
     static const char *const folders[] = {"sinks", "sim", "models", "reports", "scenarios"};
     struct walk *walk = calloc(1, sizeof(*walk));
 
-    (void)state;
     assert_non_null(walk);
     for (size_t i = 0; i < ARRAY_COUNT(folders); i++) {
         walk_folder(walk, folders[i]);
@@ -552,10 +547,3 @@ static void the_tree_keeps_the_rules(void **state)
     assert_int_not_equal(files, 0);
     assert_int_equal(violations, 0);
 }
-
-TEST_MAIN(fences,
-          TEST(a_planted_violation_is_caught),
-          TEST(the_judge_names_no_service),
-          TEST(an_allowed_include_passes),
-          TEST(a_guard_is_the_path_in_capitals),
-          TEST(the_tree_keeps_the_rules))

@@ -112,9 +112,8 @@ static size_t planted_rows(struct museum *museum)
 
 /* Goal: neither of them rots. Method: each patch that names a case has its row, for the first scenario
  * that it is tried in, and there are no other rows. */
-static void the_page_lists_the_patches(void **state)
+UNIT_TEST(the_page_lists_the_patches)
 {
-    (void)state;
     struct museum museum;
     size_t pairs = 0;
     museum_open(&museum);
@@ -136,9 +135,8 @@ static void the_page_lists_the_patches(void **state)
 }
 
 /* Goal: what a scenario shows has a tape of some length, what a unit test shows has none. */
-static void each_row_ends_with_a_count_of_choices(void **state)
+UNIT_TEST(each_row_ends_with_a_count_of_choices)
 {
-    (void)state;
     struct museum museum;
     museum_open(&museum);
     const char *at = museum.page;
@@ -177,9 +175,8 @@ static void check_primitives(struct museum *museum, const char *row)
 }
 
 /* Goal: what is said to be missing is not there, and it is said why. */
-static void what_is_missing_names_its_primitives(void **state)
+UNIT_TEST(what_is_missing_names_its_primitives)
 {
-    (void)state;
     struct museum museum;
     size_t missing = 0;
     museum_open(&museum);
@@ -198,9 +195,8 @@ static void what_is_missing_names_its_primitives(void **state)
 }
 
 /* Goal: the page's own count is right. */
-static void the_page_counts_its_cases(void **state)
+UNIT_TEST(the_page_counts_its_cases)
 {
-    (void)state;
     struct museum museum;
     size_t cases = 0;
     size_t missing = 0;
@@ -226,9 +222,3 @@ static void the_page_counts_its_cases(void **state)
     }
     museum_close(&museum);
 }
-
-TEST_MAIN(museum,
-          TEST(the_page_lists_the_patches),
-          TEST(each_row_ends_with_a_count_of_choices),
-          TEST(what_is_missing_names_its_primitives),
-          TEST(the_page_counts_its_cases))

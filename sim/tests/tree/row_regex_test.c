@@ -23,9 +23,8 @@ static enum port_code match(const char *pattern, struct bytes text)
     return code;
 }
 
-static void escapes_and_errors_follow_re2(void **state)
+UNIT_TEST(escapes_and_errors_follow_re2)
 {
-    (void)state;
     assert_int_equal(match("a\\.b\\x00\\\xff", BYTES_LITERAL("a.b\0\xff")), PORT_OK);
     assert_int_equal(match("\\C\\d\\W[\\w-]\\t(?:x)*?", BYTES_LITERAL("\n7 -\t")), PORT_OK);
     assert_int_equal(match("^a{,2}$", BYTES_LITERAL("a{,2}")), PORT_OK);
@@ -43,9 +42,8 @@ static void escapes_and_errors_follow_re2(void **state)
     }
 }
 
-static void random_patterns_match_as_in_posix(void **state)
+UNIT_TEST(random_patterns_match_as_in_posix)
 {
-    (void)state;
     static const char *const tokens[] = {"a",
                                          "b",
                                          ".",
@@ -94,7 +92,3 @@ static void random_patterns_match_as_in_posix(void **state)
     }
     assert_true(matched > 5000);
 }
-
-TEST_MAIN(bigtable_regex,
-          TEST(escapes_and_errors_follow_re2),
-          TEST(random_patterns_match_as_in_posix))

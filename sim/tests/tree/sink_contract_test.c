@@ -153,9 +153,8 @@ static void keep_smaller(struct scenario **kept, struct scenario *candidate)
     *kept = candidate;
 }
 
-static void every_sink_keeps_the_contract_when_disturbed(void **state)
+UNIT_TEST(every_sink_keeps_the_contract_when_disturbed)
 {
-    (void)state;
     struct text_pool texts = {0};
     const char *const *names = NULL;
     size_t count = 0;
@@ -192,5 +191,3 @@ static void every_sink_keeps_the_contract_when_disturbed(void **state)
     text_pool_fini(&texts);
     assert_int_equal(violations, 0);
 }
-
-TEST_MAIN(sink_contract, TEST(every_sink_keeps_the_contract_when_disturbed))

@@ -24,9 +24,8 @@ static struct bytes read_state(const char *path, uint8_t data[STATE_SIZE_MAX])
     return (struct bytes){data, size};
 }
 
-static void a_bigquery_stream_keeps_its_offsets(void **state)
+UNIT_TEST(a_bigquery_stream_keeps_its_offsets)
 {
-    (void)state;
     uint8_t data[STATE_SIZE_MAX];
     struct bigquery_piece piece;
     struct bytes stored = read_state(STORED("0.1", "bigquery-writer"), data);
@@ -44,9 +43,8 @@ static void a_bigquery_stream_keeps_its_offsets(void **state)
 }
 
 /* Under other names, a restored commit would not find the copy that it has already made. */
-static void a_staged_file_keeps_the_names_of_its_release(void **state)
+UNIT_TEST(a_staged_file_keeps_the_names_of_its_release)
 {
-    (void)state;
     const char *const paths[] = {STORED("0.1", "bigquery-file"), STORED("0.10", "bigquery-file")};
     for (size_t i = 0; i < ARRAY_COUNT(paths); i++) {
         uint8_t data[STATE_SIZE_MAX];
@@ -59,9 +57,8 @@ static void a_staged_file_keeps_the_names_of_its_release(void **state)
     }
 }
 
-static void a_staged_task_keeps_its_name_and_deadline(void **state)
+UNIT_TEST(a_staged_task_keeps_its_name_and_deadline)
 {
-    (void)state;
     uint8_t data[STATE_SIZE_MAX];
     struct envelope envelope;
     const struct bytes stored = read_state(STORED("0.1", "cloudtasks-envelope"), data);
@@ -73,9 +70,8 @@ static void a_staged_task_keeps_its_name_and_deadline(void **state)
     assert_int_equal(envelope.deadline_ms, 61000);
 }
 
-static void a_transaction_keeps_its_unit(void **state)
+UNIT_TEST(a_transaction_keeps_its_unit)
 {
-    (void)state;
     uint8_t data[STATE_SIZE_MAX];
     struct unit_frame frame;
     const struct bytes stored = read_state(STORED("0.1", "generic-unit"), data);
@@ -84,9 +80,3 @@ static void a_transaction_keeps_its_unit(void **state)
     assert_int_equal(frame.sequence, 7);
     assert_int_equal(frame.rows, 41);
 }
-
-TEST_MAIN(stored_states,
-          TEST(a_bigquery_stream_keeps_its_offsets),
-          TEST(a_staged_file_keeps_the_names_of_its_release),
-          TEST(a_staged_task_keeps_its_name_and_deadline),
-          TEST(a_transaction_keeps_its_unit))

@@ -22,7 +22,7 @@ static const struct {
      "a clause or a shipped page"},
 };
 
-static void no_banned_phrase_is_printed(void **state)
+TEST_IN_WORKSHOP(no_banned_phrase_is_printed)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -41,8 +41,3 @@ static void no_banned_phrase_is_printed(void **state)
     }
     assert_int_equal(found, 0);
 }
-
-TEST_MAIN(wording,
-          cmocka_unit_test_setup_teardown(no_banned_phrase_is_printed,
-                                          workshop_open,
-                                          workshop_close))

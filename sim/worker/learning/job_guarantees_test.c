@@ -24,39 +24,29 @@ static void expect(struct flink_graph graph,
     text_pool_fini(&pool);
 }
 
-static void a_sink_without_commits_does_not_lower_the_guarantee_of_another(void **state)
+UNIT_TEST(a_sink_without_commits_does_not_lower_the_guarantee_of_another)
 {
-    (void)state;
     expect((struct flink_graph){.sink_count = 2, .committing_count = 1}, timely, early, "timely");
 }
 
-static void rows_that_merely_follow_a_checkpoint_are_not_exactly_once(void **state)
+UNIT_TEST(rows_that_merely_follow_a_checkpoint_are_not_exactly_once)
 {
-    (void)state;
     expect((struct flink_graph){.sink_count = 1}, timely, early, "");
     expect((struct flink_graph){.sink_count = 2, .committing_count = 1}, timely, staged, "staged");
 }
 
-static void a_write_from_an_operator_does_not_get_the_promise_of_the_sink(void **state)
+UNIT_TEST(a_write_from_an_operator_does_not_get_the_promise_of_the_sink)
 {
-    (void)state;
     const struct flink_graph graph = {
         .sink_count = 1, .committing_count = 1, .exactly_once_count = 1};
     expect(graph, early, staged, "staged");
     expect(graph, timely, staged, "timely, staged");
 }
 
-static void a_sink_may_keep_its_promise_without_waiting_for_checkpoints(void **state)
+UNIT_TEST(a_sink_may_keep_its_promise_without_waiting_for_checkpoints)
 {
-    (void)state;
     expect((struct flink_graph){.sink_count = 2, .committing_count = 2, .exactly_once_count = 1},
            early,
            staged,
            "early, staged");
 }
-
-TEST_MAIN(job_guarantees,
-          TEST(a_sink_without_commits_does_not_lower_the_guarantee_of_another),
-          TEST(rows_that_merely_follow_a_checkpoint_are_not_exactly_once),
-          TEST(a_write_from_an_operator_does_not_get_the_promise_of_the_sink),
-          TEST(a_sink_may_keep_its_promise_without_waiting_for_checkpoints))

@@ -6,9 +6,8 @@
 
 #include "sinks/base/test.h"
 
-static void each_runtime_names_what_is_missing(void **state)
+UNIT_TEST(each_runtime_names_what_is_missing)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"ModuleNotFoundError: No module named 'google'\n",
          "the Python module google is not installed"},
@@ -38,5 +37,3 @@ static void each_runtime_names_what_is_missing(void **state)
     }
     text_pool_fini(&texts);
 }
-
-TEST_MAIN(trial_cause, TEST(each_runtime_names_what_is_missing))

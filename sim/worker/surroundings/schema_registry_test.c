@@ -34,9 +34,8 @@ ask(struct client *client, const char *method, const char *path, const char *bod
     return text_copy(&client->pool, response.body);
 }
 
-static void a_registered_schema_comes_back_by_id_and_by_version(void **state)
+UNIT_TEST(a_registered_schema_comes_back_by_id_and_by_version)
 {
-    (void)state;
     struct client client = {0};
     (void)ask(&client, "POST", "/subjects/a%2Fb/versions", FIRST);
     (void)ask(&client, "POST", "/subjects/a%2Fb/versions?normalize=false", SECOND);
@@ -53,9 +52,8 @@ static void a_registered_schema_comes_back_by_id_and_by_version(void **state)
     text_pool_fini(&client.pool);
 }
 
-static void an_id_follows_from_the_schema_alone(void **state)
+UNIT_TEST(an_id_follows_from_the_schema_alone)
 {
-    (void)state;
     struct client one = {0};
     struct client other = {0};
     const char *first = ask(&one, "POST", "/subjects/a/versions", FIRST);
@@ -67,9 +65,8 @@ static void an_id_follows_from_the_schema_alone(void **state)
     text_pool_fini(&other.pool);
 }
 
-static void the_schema_of_the_messages_keeps_its_id(void **state)
+UNIT_TEST(the_schema_of_the_messages_keeps_its_id)
 {
-    (void)state;
     struct client client = {0};
     schema_registry_add(
         &client.registry,
@@ -81,9 +78,8 @@ static void the_schema_of_the_messages_keeps_its_id(void **state)
     text_pool_fini(&client.pool);
 }
 
-static void what_is_missing_has_the_error_code_of_the_api(void **state)
+UNIT_TEST(what_is_missing_has_the_error_code_of_the_api)
 {
-    (void)state;
     static const char *const cases[][4] = {
         {"GET", "/subjects/b/versions/latest", "", "40401"},
         {"GET", "/subjects/a/versions/2", "", "40402"},
@@ -115,9 +111,8 @@ static const char *with_quotes(struct client *client, const char *text)
     return copy;
 }
 
-static void a_declared_subject_refuses_what_it_lacks_or_cannot_resolve(void **state)
+UNIT_TEST(a_declared_subject_refuses_what_it_lacks_or_cannot_resolve)
 {
-    (void)state;
     static const struct {
         const char *schema;
         const char *compatibility;
@@ -158,9 +153,8 @@ static void a_declared_subject_refuses_what_it_lacks_or_cannot_resolve(void **st
     }
 }
 
-static void any_request_gets_json(void **state)
+UNIT_TEST(any_request_gets_json)
 {
-    (void)state;
     static const char *const words[] = {
         "subjects", "schemas", "ids", "versions", "latest", "1", "-1", "%ff", "%00", "", "?", "a"};
     static const char *const bodies[] = {FIRST, "{\"schema\":7}", "\xff", "{\"schema\":\"1\"}"};
@@ -178,11 +172,3 @@ static void any_request_gets_json(void **state)
     }
     text_pool_fini(&client.pool);
 }
-
-TEST_MAIN(schema_registry,
-          TEST(a_registered_schema_comes_back_by_id_and_by_version),
-          TEST(an_id_follows_from_the_schema_alone),
-          TEST(the_schema_of_the_messages_keeps_its_id),
-          TEST(what_is_missing_has_the_error_code_of_the_api),
-          TEST(a_declared_subject_refuses_what_it_lacks_or_cannot_resolve),
-          TEST(any_request_gets_json))

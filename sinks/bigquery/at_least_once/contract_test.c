@@ -161,9 +161,8 @@ static void assert_nothing_is_changed(const struct host *host)
 /* --- tables that are made ---------------------------------------------------------------------- */
 
 /* Goal: the whole way of a new table; no row leaves before its end. */
-static void a_table_is_made_set_verified_and_labelled_before_its_first_row(void **state)
+UNIT_TEST(a_table_is_made_set_verified_and_labelled_before_its_first_row)
 {
-    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_VERIFY_ONLY);
     missing(&host);
@@ -184,9 +183,8 @@ static void a_table_is_made_set_verified_and_labelled_before_its_first_row(void 
     host_fini(&host);
 }
 
-static void a_table_whose_staleness_is_not_the_sinks_is_complete_when_made(void **state)
+UNIT_TEST(a_table_whose_staleness_is_not_the_sinks_is_complete_when_made)
 {
-    (void)state;
     struct host host;
     prepare(BIGQUERY_CONTRACT_VERIFY_ONLY, 0);
     begin(&host);
@@ -200,9 +198,8 @@ static void a_table_whose_staleness_is_not_the_sinks_is_complete_when_made(void 
 }
 
 /* Goal: who comes second goes on with the table of the first; one that is not seen yet is looked for. */
-static void a_lost_race_of_creations_goes_on(void **state)
+UNIT_TEST(a_lost_race_of_creations_goes_on)
 {
-    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_VERIFY_ONLY);
     missing(&host);
@@ -219,9 +216,8 @@ static void a_lost_race_of_creations_goes_on(void **state)
     host_fini(&host);
 }
 
-static void what_is_not_to_be_created_fails(void **state)
+UNIT_TEST(what_is_not_to_be_created_fails)
 {
-    (void)state;
     struct host host;
     prepare(BIGQUERY_CONTRACT_RECONCILE, 0);
     user.options[BIGQUERY_OPTION_CREATE_DISPOSITION].number = BIGQUERY_CREATE_NEVER;
@@ -242,9 +238,8 @@ static void what_is_not_to_be_created_fails(void **state)
 /* --- tables that are there --------------------------------------------------------------------- */
 
 /* Goal: a table is verified and left as it is, labelled or not. Method: another staleness, another label. */
-static void what_is_only_verified_is_never_changed(void **state)
+UNIT_TEST(what_is_only_verified_is_never_changed)
 {
-    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_VERIFY_ONLY);
     seen(&host, (struct bytes){0}, "e1");
@@ -265,10 +260,9 @@ static void what_is_only_verified_is_never_changed(void **state)
     host_fini(&host);
 }
 
-static void a_table_is_claimed_before_it_is_set(void **state)
+UNIT_TEST(a_table_is_claimed_before_it_is_set)
 {
     static const struct bytes before[] = {{0}, {(const uint8_t *)"complete_00", 11}};
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(before); i++) {
         struct host host;
         begin_with(&host, BIGQUERY_CONTRACT_RECONCILE);
@@ -286,9 +280,8 @@ static void a_table_is_claimed_before_it_is_set(void **state)
 }
 
 /* Goal: a label that is complete is no proof. Method: the table that it was given to, set to something else. */
-static void a_complete_table_that_has_changed_is_claimed_anew(void **state)
+UNIT_TEST(a_complete_table_that_has_changed_is_claimed_anew)
 {
-    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_RECONCILE);
     seen(&host, (struct bytes){0}, "e1");
@@ -306,11 +299,10 @@ static void a_complete_table_that_has_changed_is_claimed_anew(void **state)
     host_fini(&host);
 }
 
-static void what_another_is_at_work_on_is_left_to_it(void **state)
+UNIT_TEST(what_another_is_at_work_on_is_left_to_it)
 {
     static const enum bigquery_contract contracts[] = {BIGQUERY_CONTRACT_VERIFY_ONLY,
                                                        BIGQUERY_CONTRACT_RECONCILE};
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(contracts); i++) {
         struct host host;
         begin_with(&host, contracts[i]);
@@ -321,10 +313,9 @@ static void what_another_is_at_work_on_is_left_to_it(void **state)
     }
 }
 
-static void a_table_with_another_key_fails(void **state)
+UNIT_TEST(a_table_with_another_key_fails)
 {
     static const char *const keys[] = {"other", NULL};
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
         struct host host;
         begin_with(&host, BIGQUERY_CONTRACT_RECONCILE);
@@ -338,9 +329,8 @@ static void a_table_with_another_key_fails(void **state)
 /* --- trouble ----------------------------------------------------------------------------------- */
 
 /* Goal: what others change behind a look is looked at again, five times at most. */
-static void a_spoilt_label_is_verified_anew(void **state)
+UNIT_TEST(a_spoilt_label_is_verified_anew)
 {
-    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_RECONCILE);
     seen(&host, (struct bytes){0}, "e1");
@@ -362,9 +352,8 @@ static void a_spoilt_label_is_verified_anew(void **state)
 }
 
 /* Goal: whether a label whose answer is lost was set, the table says. */
-static void a_label_without_an_answer_is_looked_for(void **state)
+UNIT_TEST(a_label_without_an_answer_is_looked_for)
 {
-    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_RECONCILE);
     seen(&host, (struct bytes){0}, "e1");
@@ -383,9 +372,8 @@ static void a_label_without_an_answer_is_looked_for(void **state)
 
 /* Goal: every call is repeated within the budget. Method: each of a new table's way is refused once; then one
  * for ever. */
-static void calls_are_repeated_within_a_budget(void **state)
+UNIT_TEST(calls_are_repeated_within_a_budget)
 {
-    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_VERIFY_ONLY);
     refuse_call(&host, latest(&host, &bigquery_get_table_method, 0), PORT_UNAVAILABLE);
@@ -410,9 +398,8 @@ static void calls_are_repeated_within_a_budget(void **state)
     host_fini(&host);
 }
 
-static void what_is_refused_for_good_fails(void **state)
+UNIT_TEST(what_is_refused_for_good_fails)
 {
-    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_VERIFY_ONLY);
     refuse_call(&host, latest(&host, &bigquery_get_table_method, 0), PORT_PERMISSION_DENIED);
@@ -436,9 +423,8 @@ static void what_is_refused_for_good_fails(void **state)
 }
 
 /* Goal: a table that goes missing is made by its contract, too. */
-static void a_table_that_goes_missing_is_made_with_its_contract(void **state)
+UNIT_TEST(a_table_that_goes_missing_is_made_with_its_contract)
 {
-    (void)state;
     struct host host;
     prepare(BIGQUERY_CONTRACT_VERIFY_ONLY, 0);
     begin(&host);
@@ -452,9 +438,8 @@ static void a_table_that_goes_missing_is_made_with_its_contract(void **state)
     host_fini(&host);
 }
 
-static void a_close_cancels_the_call(void **state)
+UNIT_TEST(a_close_cancels_the_call)
 {
-    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_VERIFY_ONLY);
     host_simple(&host, SINK_EVENT_CLOSE);
@@ -476,9 +461,8 @@ static void assert_refused(const char *part)
     assert_non_null(strstr((const char *)text, part));
 }
 
-static void options_of_the_contract_go_together(void **state)
+UNIT_TEST(options_of_the_contract_go_together)
 {
-    (void)state;
     prepare(BIGQUERY_CONTRACT_RECONCILE, MINUTES(10));
     user.options[BIGQUERY_EAGER_OPTION_CHANGE_DATA_CAPTURE].number = 0;
     user.options[BIGQUERY_EAGER_OPTION_TABLE_CONTRACT].given = true;
@@ -492,21 +476,3 @@ static void options_of_the_contract_go_together(void **state)
         BYTES_LITERAL("a b c d e f g h i j k l m n o p q");
     assert_refused("more than 16 columns");
 }
-
-TEST_MAIN(bigquery_contract,
-          TEST(a_table_is_made_set_verified_and_labelled_before_its_first_row),
-          TEST(a_table_whose_staleness_is_not_the_sinks_is_complete_when_made),
-          TEST(a_lost_race_of_creations_goes_on),
-          TEST(what_is_not_to_be_created_fails),
-          TEST(what_is_only_verified_is_never_changed),
-          TEST(a_table_is_claimed_before_it_is_set),
-          TEST(a_complete_table_that_has_changed_is_claimed_anew),
-          TEST(what_another_is_at_work_on_is_left_to_it),
-          TEST(a_table_with_another_key_fails),
-          TEST(a_spoilt_label_is_verified_anew),
-          TEST(a_label_without_an_answer_is_looked_for),
-          TEST(calls_are_repeated_within_a_budget),
-          TEST(what_is_refused_for_good_fails),
-          TEST(a_table_that_goes_missing_is_made_with_its_contract),
-          TEST(a_close_cancels_the_call),
-          TEST(options_of_the_contract_go_together))

@@ -47,9 +47,8 @@ static void write_three(struct host *host)
     host_barrier(host, 1);
 }
 
-static void tables_share_once_there_is_the_least_number_of_connections(void **state)
+UNIT_TEST(tables_share_once_there_is_the_least_number_of_connections)
 {
-    (void)state;
     struct host host;
     prepare(2, 20);
     write_three(&host);
@@ -59,9 +58,8 @@ static void tables_share_once_there_is_the_least_number_of_connections(void **st
 }
 
 /* Goal: the pool grows up to its limit, and then appends wait. Method: one append makes a connection full. */
-static void a_busy_connection_is_shared_only_when_no_other_may_be_opened(void **state)
+UNIT_TEST(a_busy_connection_is_shared_only_when_no_other_may_be_opened)
 {
-    (void)state;
     struct host host;
     prepare(1, 2);
     user.options[BIGQUERY_OPTION_MAX_IN_FLIGHT_APPENDS].number = 1;
@@ -74,9 +72,8 @@ static void a_busy_connection_is_shared_only_when_no_other_may_be_opened(void **
     host_fini(&host);
 }
 
-static void all_that_shared_a_lost_connection_send_again(void **state)
+UNIT_TEST(all_that_shared_a_lost_connection_send_again)
 {
-    (void)state;
     struct host host;
     prepare(1, 1);
     write_three(&host);
@@ -88,9 +85,8 @@ static void all_that_shared_a_lost_connection_send_again(void **state)
     host_fini(&host);
 }
 
-static void a_repair_waits_for_the_answers_of_other_tables(void **state)
+UNIT_TEST(a_repair_waits_for_the_answers_of_other_tables)
 {
-    (void)state;
     struct host host;
     prepare(1, 1);
     write_three(&host);
@@ -107,9 +103,8 @@ static void a_repair_waits_for_the_answers_of_other_tables(void **state)
     host_fini(&host);
 }
 
-static void a_connection_is_routed_by_its_location_or_its_stream(void **state)
+UNIT_TEST(a_connection_is_routed_by_its_location_or_its_stream)
 {
-    (void)state;
     static const char *const cases[][2] = {
         {"", "x-goog-request-params: write_stream=" TABLE "1/streams/_default"},
         {"eu", "x-goog-request-params: write_location=projects/p/locations/eu"},
@@ -126,9 +121,8 @@ static void a_connection_is_routed_by_its_location_or_its_stream(void **state)
     }
 }
 
-static void a_least_number_above_the_largest_is_refused(void **state)
+UNIT_TEST(a_least_number_above_the_largest_is_refused)
 {
-    (void)state;
     uint8_t text[128];
     struct byte_writer message;
     byte_writer_init(&message, text, sizeof(text));
@@ -140,11 +134,3 @@ static void a_least_number_above_the_largest_is_refused(void **state)
         BYTES_LITERAL(
             "max_connections: 2 is less than min_connections (3); it must be at least that"));
 }
-
-TEST_MAIN(connection_pool,
-          TEST(tables_share_once_there_is_the_least_number_of_connections),
-          TEST(a_busy_connection_is_shared_only_when_no_other_may_be_opened),
-          TEST(all_that_shared_a_lost_connection_send_again),
-          TEST(a_repair_waits_for_the_answers_of_other_tables),
-          TEST(a_connection_is_routed_by_its_location_or_its_stream),
-          TEST(a_least_number_above_the_largest_is_refused))

@@ -121,9 +121,8 @@ static struct bigquery_piece piece_of(const struct host *host)
 
 /* --- intervals --------------------------------------------------------------------------------- */
 
-static void rows_of_an_interval_go_in_one_append_of_a_fresh_stream(void **state)
+UNIT_TEST(rows_of_an_interval_go_in_one_append_of_a_fresh_stream)
 {
-    (void)state;
     struct host host;
     begin(&host);
     host_record(&host, 1, "k", "one");
@@ -148,9 +147,8 @@ static void rows_of_an_interval_go_in_one_append_of_a_fresh_stream(void **state)
     host_fini(&host);
 }
 
-static void full_appends_are_pipelined_at_the_offsets_that_follow(void **state)
+UNIT_TEST(full_appends_are_pipelined_at_the_offsets_that_follow)
 {
-    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_APPEND_BYTES, 10);
@@ -168,9 +166,8 @@ static void full_appends_are_pipelined_at_the_offsets_that_follow(void **state)
 }
 
 /* Goal: nothing new, nothing handed over (4.8); the stream goes on. */
-static void an_interval_without_rows_hands_over_state_only(void **state)
+UNIT_TEST(an_interval_without_rows_hands_over_state_only)
 {
-    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -191,9 +188,8 @@ static void an_interval_without_rows_hands_over_state_only(void **state)
     host_fini(&host);
 }
 
-static void what_is_no_row_is_skipped_or_goes_to_the_policy(void **state)
+UNIT_TEST(what_is_no_row_is_skipped_or_goes_to_the_policy)
 {
-    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_ROW_BYTES, 5);
@@ -217,9 +213,8 @@ static void what_is_no_row_is_skipped_or_goes_to_the_policy(void **state)
     host_fini(&host);
 }
 
-static void a_writer_with_too_much_under_way_takes_no_more(void **state)
+UNIT_TEST(a_writer_with_too_much_under_way_takes_no_more)
 {
-    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_APPEND_BYTES, 1);
@@ -236,9 +231,8 @@ static void a_writer_with_too_much_under_way_takes_no_more(void **state)
     host_fini(&host);
 }
 
-static void an_idle_table_is_forgotten_when_its_snapshot_has_all(void **state)
+UNIT_TEST(an_idle_table_is_forgotten_when_its_snapshot_has_all)
 {
-    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -275,9 +269,8 @@ static void two_on_their_way(struct host *host)
     assert_int_equal(appends(host), 2);
 }
 
-static void a_retried_append_pulls_back_those_behind_it(void **state)
+UNIT_TEST(a_retried_append_pulls_back_those_behind_it)
 {
-    (void)state;
     struct host host;
     two_on_their_way(&host);
     const uint32_t first = latest_append(&host, 1);
@@ -298,9 +291,8 @@ static void a_retried_append_pulls_back_those_behind_it(void **state)
     host_fini(&host);
 }
 
-static void a_lost_connection_is_opened_again_and_all_is_sent_again(void **state)
+UNIT_TEST(a_lost_connection_is_opened_again_and_all_is_sent_again)
 {
-    (void)state;
     struct host host;
     two_on_their_way(&host);
     stored(&host, latest_append(&host, 1), 0);
@@ -315,9 +307,8 @@ static void a_lost_connection_is_opened_again_and_all_is_sent_again(void **state
     host_fini(&host);
 }
 
-static void the_client_reconnects_after_unknown_but_not_over_quota(void **state)
+UNIT_TEST(the_client_reconnects_after_unknown_but_not_over_quota)
 {
-    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -331,9 +322,8 @@ static void the_client_reconnects_after_unknown_but_not_over_quota(void **state)
     host_fini(&host);
 }
 
-static void already_exists_without_a_storage_error_is_no_success(void **state)
+UNIT_TEST(already_exists_without_a_storage_error_is_no_success)
 {
-    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -342,9 +332,8 @@ static void already_exists_without_a_storage_error_is_no_success(void **state)
     host_fini(&host);
 }
 
-static void an_answer_that_never_comes_ends_the_connection(void **state)
+UNIT_TEST(an_answer_that_never_comes_ends_the_connection)
 {
-    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -360,9 +349,8 @@ static void an_answer_that_never_comes_ends_the_connection(void **state)
     host_fini(&host);
 }
 
-static void a_connection_without_progress_is_final(void **state)
+UNIT_TEST(a_connection_without_progress_is_final)
 {
-    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_RETRY_DURATION, SECONDS(1));
@@ -381,9 +369,8 @@ static void a_connection_without_progress_is_final(void **state)
     host_fini(&host);
 }
 
-static void an_exhausted_service_is_given_time(void **state)
+UNIT_TEST(an_exhausted_service_is_given_time)
 {
-    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -397,9 +384,8 @@ static void an_exhausted_service_is_given_time(void **state)
 
 /* --- repairs ----------------------------------------------------------------------------------- */
 
-static void stored_before_is_stored(void **state)
+UNIT_TEST(stored_before_is_stored)
 {
-    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -409,9 +395,8 @@ static void stored_before_is_stored(void **state)
     host_fini(&host);
 }
 
-static void a_failed_append_is_repaired_at_its_offset_when_all_are_answered(void **state)
+UNIT_TEST(a_failed_append_is_repaired_at_its_offset_when_all_are_answered)
 {
-    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_RETRY_MAX_ATTEMPTS, 1);
@@ -435,9 +420,8 @@ static void a_failed_append_is_repaired_at_its_offset_when_all_are_answered(void
     host_fini(&host);
 }
 
-static void a_repair_ends_with_its_budget(void **state)
+UNIT_TEST(a_repair_ends_with_its_budget)
 {
-    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_RETRY_MAX_ATTEMPTS, 1);
@@ -454,9 +438,8 @@ static void a_repair_ends_with_its_budget(void **state)
     host_fini(&host);
 }
 
-static void a_row_that_is_none_is_routed_and_the_rest_moves_up(void **state)
+UNIT_TEST(a_row_that_is_none_is_routed_and_the_rest_moves_up)
 {
-    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_APPEND_BYTES, 6);
@@ -484,9 +467,8 @@ static void a_row_that_is_none_is_routed_and_the_rest_moves_up(void **state)
     host_fini(&host);
 }
 
-static void an_append_of_bad_rows_only_leaves_nothing(void **state)
+UNIT_TEST(an_append_of_bad_rows_only_leaves_nothing)
 {
-    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -499,9 +481,8 @@ static void an_append_of_bad_rows_only_leaves_nothing(void **state)
 }
 
 /* Goal: rows named under a transient code are not to blame (#213). */
-static void rows_named_in_an_outage_are_sent_again(void **state)
+UNIT_TEST(rows_named_in_an_outage_are_sent_again)
 {
-    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -512,9 +493,8 @@ static void rows_named_in_an_outage_are_sent_again(void **state)
     host_fini(&host);
 }
 
-static void row_errors_that_name_no_row_fail(void **state)
+UNIT_TEST(row_errors_that_name_no_row_fail)
 {
-    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -525,9 +505,8 @@ static void row_errors_that_name_no_row_fail(void **state)
 
 /* Goal: a replay that makes no progress ends (EO30). Method: what was behind a refused append is refused for
  * a row that it has not. */
-static void a_replay_whose_errors_name_no_row_fails(void **state)
+UNIT_TEST(a_replay_whose_errors_name_no_row_fails)
 {
-    (void)state;
     struct host host;
     two_on_their_way(&host);
     const uint32_t behind = latest_append(&host, 0);
@@ -540,9 +519,8 @@ static void a_replay_whose_errors_name_no_row_fails(void **state)
 
 /* Goal: rows are counted once, and an append that is only stranded behind one that failed is no failure
  * (2.3). Method: two on their way, of which the first fails within the service. */
-static void rows_and_failures_are_counted_once(void **state)
+UNIT_TEST(rows_and_failures_are_counted_once)
 {
-    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_APPEND_BYTES, 1);
@@ -562,9 +540,8 @@ static void rows_and_failures_are_counted_once(void **state)
     host_fini(&host);
 }
 
-static void an_append_stored_behind_a_refused_one_fails(void **state)
+UNIT_TEST(an_append_stored_behind_a_refused_one_fails)
 {
-    (void)state;
     struct host host;
     two_on_their_way(&host);
     const uint32_t behind = latest_append(&host, 0);
@@ -574,9 +551,8 @@ static void an_append_stored_behind_a_refused_one_fails(void **state)
     host_fini(&host);
 }
 
-static void a_replay_that_meets_stored_rows_fails(void **state)
+UNIT_TEST(a_replay_that_meets_stored_rows_fails)
 {
-    (void)state;
     struct host host;
     two_on_their_way(&host);
     const uint32_t behind = latest_append(&host, 0);
@@ -587,9 +563,8 @@ static void a_replay_that_meets_stored_rows_fails(void **state)
     host_fini(&host);
 }
 
-static void an_offset_that_is_echoed_wrong_fails(void **state)
+UNIT_TEST(an_offset_that_is_echoed_wrong_fails)
 {
-    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -599,14 +574,13 @@ static void an_offset_that_is_echoed_wrong_fails(void **state)
 }
 
 /* Goal: rows of this interval are in a stream that is gone: only a restart brings them back. */
-static void a_stream_that_is_gone_in_mid_run_fails(void **state)
+UNIT_TEST(a_stream_that_is_gone_in_mid_run_fails)
 {
     static const enum bigquery_storage_error reasons[] = {
         BIGQUERY_STREAM_FINALIZED,
         BIGQUERY_STREAM_NOT_FOUND,
         BIGQUERY_INVALID_STREAM_STATE,
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(reasons); i++) {
         struct host host;
         begin(&host);
@@ -619,10 +593,9 @@ static void a_stream_that_is_gone_in_mid_run_fails(void **state)
 
 /* --- streams and tables ------------------------------------------------------------------------ */
 
-static void a_missing_table_is_created_once(void **state)
+UNIT_TEST(a_missing_table_is_created_once)
 {
     static const enum port_code answers[] = {PORT_OK, PORT_ALREADY_EXISTS};
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(answers); i++) {
         struct host host;
         begin(&host);
@@ -649,9 +622,8 @@ static void a_missing_table_is_created_once(void **state)
     }
 }
 
-static void a_missing_table_fails_where_none_is_created(void **state)
+UNIT_TEST(a_missing_table_fails_where_none_is_created)
 {
-    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_CREATE_DISPOSITION, BIGQUERY_CREATE_NEVER);
@@ -663,9 +635,8 @@ static void a_missing_table_fails_where_none_is_created(void **state)
     host_fini(&host);
 }
 
-static void a_stream_is_asked_for_again_after_an_unknown_outcome(void **state)
+UNIT_TEST(a_stream_is_asked_for_again_after_an_unknown_outcome)
 {
-    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_RECOVERY_MAX_ATTEMPTS, 2);
@@ -681,9 +652,8 @@ static void a_stream_is_asked_for_again_after_an_unknown_outcome(void **state)
     host_fini(&host);
 }
 
-static void a_table_that_cannot_be_created_fails(void **state)
+UNIT_TEST(a_table_that_cannot_be_created_fails)
 {
-    (void)state;
     struct host host;
     begin(&host);
     host_record(&host, 1, "k", "one");
@@ -696,9 +666,8 @@ static void a_table_that_cannot_be_created_fails(void **state)
     host_fini(&host);
 }
 
-static void a_stream_without_a_name_fails(void **state)
+UNIT_TEST(a_stream_without_a_name_fails)
 {
-    (void)state;
     struct host host;
     begin(&host);
     host_record(&host, 1, "k", "one");
@@ -748,9 +717,8 @@ static void restore_one(struct host *host)
     assert_append(host, latest_append(host, 0), S1, 3, "a", 1);
 }
 
-static void a_restored_stream_that_takes_the_probe_goes_on(void **state)
+UNIT_TEST(a_restored_stream_that_takes_the_probe_goes_on)
 {
-    (void)state;
     struct host host;
     restore_one(&host);
     stored(&host, latest_append(&host, 0), 3);
@@ -763,7 +731,7 @@ static void a_restored_stream_that_takes_the_probe_goes_on(void **state)
 }
 
 /* Goal: rows past the restored offset come again: a stream that has some, or is gone, is left alone. */
-static void a_restored_stream_that_refuses_the_probe_is_abandoned(void **state)
+UNIT_TEST(a_restored_stream_that_refuses_the_probe_is_abandoned)
 {
     static const struct {
         enum port_code code;
@@ -776,7 +744,6 @@ static void a_restored_stream_that_refuses_the_probe_is_abandoned(void **state)
         {PORT_INVALID_ARGUMENT, BIGQUERY_INVALID_STREAM_STATE},
         {PORT_NOT_FOUND, BIGQUERY_STORAGE_ERROR_NONE},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(answers); i++) {
         struct host host;
         restore_one(&host);
@@ -794,9 +761,8 @@ static void a_restored_stream_that_refuses_the_probe_is_abandoned(void **state)
 }
 
 /* Goal: both fields count (4.8): a fresh stream that comes to the restored offset is news. */
-static void a_fresh_stream_at_the_old_offset_is_handed_over(void **state)
+UNIT_TEST(a_fresh_stream_at_the_old_offset_is_handed_over)
 {
-    (void)state;
     struct host host;
     const struct bigquery_piece piece = {BYTES_LITERAL(TABLE), BYTES_LITERAL(S1), 1, 4};
     prepare();
@@ -811,9 +777,8 @@ static void a_fresh_stream_at_the_old_offset_is_handed_over(void **state)
     host_fini(&host);
 }
 
-static void a_probe_is_tried_again_in_an_outage(void **state)
+UNIT_TEST(a_probe_is_tried_again_in_an_outage)
 {
-    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_RETRY_MAX_ATTEMPTS, 1);
@@ -830,9 +795,8 @@ static void a_probe_is_tried_again_in_an_outage(void **state)
     host_fini(&host);
 }
 
-static void a_probe_with_a_bad_row_adopts_the_stream(void **state)
+UNIT_TEST(a_probe_with_a_bad_row_adopts_the_stream)
 {
-    (void)state;
     struct host host;
     const struct bigquery_piece piece = {BYTES_LITERAL(TABLE), BYTES_LITERAL(S1), 3, 4};
     prepare();
@@ -849,9 +813,8 @@ static void a_probe_with_a_bad_row_adopts_the_stream(void **state)
     host_fini(&host);
 }
 
-static void a_probe_that_fails_for_good_fails_the_job(void **state)
+UNIT_TEST(a_probe_that_fails_for_good_fails_the_job)
 {
-    (void)state;
     struct host host;
     restore_one(&host);
     refused(&host, latest_append(&host, 0), PORT_INVALID_ARGUMENT, BIGQUERY_STORAGE_ERROR_NONE);
@@ -860,7 +823,7 @@ static void a_probe_that_fails_for_good_fails_the_job(void **state)
 }
 
 /* Goal: of several streams the latest is adopted, and of equals the first by name. */
-static void the_latest_of_several_pieces_is_adopted(void **state)
+UNIT_TEST(the_latest_of_several_pieces_is_adopted)
 {
     const struct {
         struct bigquery_piece pieces[PIECES_MAX];
@@ -875,7 +838,6 @@ static void the_latest_of_several_pieces_is_adopted(void **state)
           {BYTES_LITERAL(TABLE), BYTES_LITERAL(S1), 2, 4}},
          S1},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct host host;
         prepare();
@@ -888,9 +850,8 @@ static void the_latest_of_several_pieces_is_adopted(void **state)
     }
 }
 
-static void state_of_another_table_or_corrupt_is_refused(void **state)
+UNIT_TEST(state_of_another_table_or_corrupt_is_refused)
 {
-    (void)state;
     struct host host;
     const struct bigquery_piece other = {
         BYTES_LITERAL("projects/p/datasets/d/tables/other"), BYTES_LITERAL(S1), 1, 1};
@@ -926,7 +887,7 @@ static size_t encode_bare(struct bytes stream, uint64_t next_offset, uint8_t dat
 
 /* Goal: state of version 1 is the fixed table's, if its stream is (4.1, EO36). Method: a stream of this
  * table, none yet, one of another table, one that only begins like this table, and no fixed table. */
-static void state_without_a_table_is_of_the_fixed_one(void **state)
+UNIT_TEST(state_without_a_table_is_of_the_fixed_one)
 {
     const struct {
         struct bytes stream;
@@ -940,7 +901,6 @@ static void state_without_a_table_is_of_the_fixed_one(void **state)
         {BYTES_LITERAL(TABLE "/streams/"), true, false},
         {BYTES_LITERAL(S1), false, false},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct host host;
         uint8_t data[256];
@@ -981,9 +941,8 @@ resolve(void *context, const struct sink_record *record, struct bytes *destinati
     return resolved == NULL ? SINK_USER_OK : SINK_USER_NONE;
 }
 
-static void each_table_has_a_stream_of_its_own(void **state)
+UNIT_TEST(each_table_has_a_stream_of_its_own)
 {
-    (void)state;
     struct host host;
     prepare();
     resolved = NULL;
@@ -1008,9 +967,8 @@ static void each_table_has_a_stream_of_its_own(void **state)
     host_fini(&host);
 }
 
-static void a_resolver_without_an_answer_fails(void **state)
+UNIT_TEST(a_resolver_without_an_answer_fails)
 {
-    (void)state;
     struct host host;
     prepare();
     resolved = "";
@@ -1024,9 +982,8 @@ static void a_resolver_without_an_answer_fails(void **state)
 
 /* --- the end ----------------------------------------------------------------------------------- */
 
-static void a_close_cancels_what_is_on_its_way_and_finalizes_nothing(void **state)
+UNIT_TEST(a_close_cancels_what_is_on_its_way_and_finalizes_nothing)
 {
-    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -1044,9 +1001,8 @@ static void a_close_cancels_what_is_on_its_way_and_finalizes_nothing(void **stat
     host_fini(&host);
 }
 
-static void a_verdict_of_the_policy_ends_the_life(void **state)
+UNIT_TEST(a_verdict_of_the_policy_ends_the_life)
 {
-    (void)state;
     struct host host;
     begin(&host);
     host_record(&host, 1, "k", VALUE_FAILS);
@@ -1096,9 +1052,8 @@ static void assert_flush(struct host *host, uint32_t send, const char *stream, i
     generic_forget(host, &decoded);
 }
 
-static void committables_are_flushed_one_after_the_other(void **state)
+UNIT_TEST(committables_are_flushed_one_after_the_other)
 {
-    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -1116,9 +1071,8 @@ static void committables_are_flushed_one_after_the_other(void **state)
     host_fini(&host);
 }
 
-static void what_was_flushed_before_is_done(void **state)
+UNIT_TEST(what_was_flushed_before_is_done)
 {
-    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -1128,9 +1082,8 @@ static void what_was_flushed_before_is_done(void **state)
     host_fini(&host);
 }
 
-static void a_flush_is_repeated_until_its_budget_is_spent(void **state)
+UNIT_TEST(a_flush_is_repeated_until_its_budget_is_spent)
 {
-    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -1147,9 +1100,8 @@ static void a_flush_is_repeated_until_its_budget_is_spent(void **state)
 }
 
 /* Goal: a new table is denied for a while, but only where this sink may have made it (BQW-46). */
-static void a_denied_flush_waits_only_where_tables_are_created(void **state)
+UNIT_TEST(a_denied_flush_waits_only_where_tables_are_created)
 {
-    (void)state;
     for (uint32_t never = 0; never < 2; never++) {
         struct host host;
         struct commit commit;
@@ -1162,7 +1114,7 @@ static void a_denied_flush_waits_only_where_tables_are_created(void **state)
     }
 }
 
-static void what_cannot_be_flushed_is_never_taken_for_flushed(void **state)
+UNIT_TEST(what_cannot_be_flushed_is_never_taken_for_flushed)
 {
     static const struct {
         enum port_code code;
@@ -1173,7 +1125,6 @@ static void what_cannot_be_flushed_is_never_taken_for_flushed(void **state)
         {PORT_OUT_OF_RANGE, SINK_REASON_SERVICE},
         {PORT_FAILED_PRECONDITION, SINK_REASON_SERVICE},
     };
-    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(answers); i++) {
         struct host host;
         struct commit commit;
@@ -1192,9 +1143,8 @@ static void what_cannot_be_flushed_is_never_taken_for_flushed(void **state)
     host_fini(&host);
 }
 
-static void a_committable_that_is_none_fails(void **state)
+UNIT_TEST(a_committable_that_is_none_fails)
 {
-    (void)state;
     struct host host;
     const struct sink_commit_request request = {.data = BYTES_LITERAL("nonsense")};
     prepare();
@@ -1205,9 +1155,8 @@ static void a_committable_that_is_none_fails(void **state)
 }
 
 /* Goal: nothing of a commit leaves that does not read as a whole. */
-static void a_commit_is_read_before_any_of_it_leaves(void **state)
+UNIT_TEST(a_commit_is_read_before_any_of_it_leaves)
 {
-    (void)state;
     struct host host;
     uint8_t bytes[256];
     const struct bigquery_committable sound = {BYTES_LITERAL(S1), 4, 0};
@@ -1224,9 +1173,8 @@ static void a_commit_is_read_before_any_of_it_leaves(void **state)
     host_fini(&host);
 }
 
-static void a_close_cancels_the_flush(void **state)
+UNIT_TEST(a_close_cancels_the_flush)
 {
-    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -1245,7 +1193,7 @@ static enum err validate(struct byte_writer *message, uint8_t *text, size_t size
     return bigquery_exactly_once.validate(user.options, &user.job, message);
 }
 
-static void a_job_that_breaks_the_guarantee_is_refused(void **state)
+UNIT_TEST(a_job_that_breaks_the_guarantee_is_refused)
 {
     static const struct {
         size_t field;
@@ -1257,7 +1205,6 @@ static void a_job_that_breaks_the_guarantee_is_refused(void **state)
         {offsetof(struct sink_job, checkpoints_after_finish), false, "after tasks finish"},
         {offsetof(struct sink_job, runtime_automatic), true, "automatic"},
     };
-    (void)state;
     struct byte_writer message;
     uint8_t text[256];
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -1276,7 +1223,7 @@ static void a_job_that_breaks_the_guarantee_is_refused(void **state)
     assert_int_equal(validate(&message, text, sizeof(text)), ERR_OK);
 }
 
-static void options_are_checked(void **state)
+UNIT_TEST(options_are_checked)
 {
     static const struct {
         enum bigquery_option option;
@@ -1290,7 +1237,6 @@ static void options_are_checked(void **state)
     };
     static const char *const tables[] = {
         "", "projects/p/datasets/d/tables/", "projects/p/datasets/d/tables/t/x", "p.d.t"};
-    (void)state;
     struct byte_writer message;
     uint8_t text[256];
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -1310,9 +1256,8 @@ static void options_are_checked(void **state)
 /* --- frames ------------------------------------------------------------------------------------ */
 
 /* Goal: bytes that were cut or changed are never taken for whole. Method: every length, every byte. */
-static void frames_survive_cuts_and_flips(void **state)
+UNIT_TEST(frames_survive_cuts_and_flips)
 {
-    (void)state;
     const struct bigquery_piece piece = {BYTES_LITERAL(TABLE), BYTES_LITERAL(S1), 7, 9};
     const struct bigquery_committable committable = {BYTES_LITERAL(S1), 6, 3};
     uint8_t bytes[2][160];
@@ -1338,9 +1283,8 @@ static void frames_survive_cuts_and_flips(void **state)
     }
 }
 
-static void frames_say_what_they_hold(void **state)
+UNIT_TEST(frames_say_what_they_hold)
 {
-    (void)state;
     uint8_t bytes[160];
     struct bigquery_piece piece = {BYTES_LITERAL(TABLE), {0}, 0, 9};
     struct bigquery_piece found;
@@ -1354,61 +1298,3 @@ static void frames_say_what_they_hold(void **state)
     bigquery_piece_encode(&piece, bytes);
     assert_int_equal(bigquery_piece_decode(whole, &found), ERR_INVALID);
 }
-
-TEST_MAIN(bigquery_exactly_once,
-          TEST(rows_of_an_interval_go_in_one_append_of_a_fresh_stream),
-          TEST(full_appends_are_pipelined_at_the_offsets_that_follow),
-          TEST(an_interval_without_rows_hands_over_state_only),
-          TEST(what_is_no_row_is_skipped_or_goes_to_the_policy),
-          TEST(a_writer_with_too_much_under_way_takes_no_more),
-          TEST(an_idle_table_is_forgotten_when_its_snapshot_has_all),
-          TEST(a_retried_append_pulls_back_those_behind_it),
-          TEST(a_lost_connection_is_opened_again_and_all_is_sent_again),
-          TEST(the_client_reconnects_after_unknown_but_not_over_quota),
-          TEST(already_exists_without_a_storage_error_is_no_success),
-          TEST(an_answer_that_never_comes_ends_the_connection),
-          TEST(a_connection_without_progress_is_final),
-          TEST(an_exhausted_service_is_given_time),
-          TEST(stored_before_is_stored),
-          TEST(a_failed_append_is_repaired_at_its_offset_when_all_are_answered),
-          TEST(a_repair_ends_with_its_budget),
-          TEST(a_row_that_is_none_is_routed_and_the_rest_moves_up),
-          TEST(an_append_of_bad_rows_only_leaves_nothing),
-          TEST(rows_named_in_an_outage_are_sent_again),
-          TEST(row_errors_that_name_no_row_fail),
-          TEST(a_replay_whose_errors_name_no_row_fails),
-          TEST(rows_and_failures_are_counted_once),
-          TEST(an_append_stored_behind_a_refused_one_fails),
-          TEST(a_replay_that_meets_stored_rows_fails),
-          TEST(an_offset_that_is_echoed_wrong_fails),
-          TEST(a_stream_that_is_gone_in_mid_run_fails),
-          TEST(a_missing_table_is_created_once),
-          TEST(a_missing_table_fails_where_none_is_created),
-          TEST(a_stream_is_asked_for_again_after_an_unknown_outcome),
-          TEST(a_table_that_cannot_be_created_fails),
-          TEST(a_stream_without_a_name_fails),
-          TEST(a_restored_stream_that_takes_the_probe_goes_on),
-          TEST(a_restored_stream_that_refuses_the_probe_is_abandoned),
-          TEST(a_fresh_stream_at_the_old_offset_is_handed_over),
-          TEST(a_probe_is_tried_again_in_an_outage),
-          TEST(a_probe_with_a_bad_row_adopts_the_stream),
-          TEST(a_probe_that_fails_for_good_fails_the_job),
-          TEST(the_latest_of_several_pieces_is_adopted),
-          TEST(state_of_another_table_or_corrupt_is_refused),
-          TEST(state_without_a_table_is_of_the_fixed_one),
-          TEST(each_table_has_a_stream_of_its_own),
-          TEST(a_resolver_without_an_answer_fails),
-          TEST(a_close_cancels_what_is_on_its_way_and_finalizes_nothing),
-          TEST(a_verdict_of_the_policy_ends_the_life),
-          TEST(committables_are_flushed_one_after_the_other),
-          TEST(what_was_flushed_before_is_done),
-          TEST(a_flush_is_repeated_until_its_budget_is_spent),
-          TEST(a_denied_flush_waits_only_where_tables_are_created),
-          TEST(what_cannot_be_flushed_is_never_taken_for_flushed),
-          TEST(a_committable_that_is_none_fails),
-          TEST(a_commit_is_read_before_any_of_it_leaves),
-          TEST(a_close_cancels_the_flush),
-          TEST(a_job_that_breaks_the_guarantee_is_refused),
-          TEST(options_are_checked),
-          TEST(frames_survive_cuts_and_flips),
-          TEST(frames_say_what_they_hold))

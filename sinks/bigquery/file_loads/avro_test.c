@@ -197,9 +197,8 @@ static void full_row(struct row *row)
 
 /* Goal: another reader finds each value in its column, whatever the order in the row. Method: one value of
  * each type, at the ends of their ranges. */
-static void each_type_is_read_back(void **state)
+UNIT_TEST(each_type_is_read_back)
 {
-    (void)state;
     struct columns columns;
     struct file file;
     struct row row;
@@ -247,9 +246,8 @@ static void each_type_is_read_back(void **state)
 }
 
 /* Goal: what a row leaves out is null or empty; of several values the last one counts. */
-static void what_is_left_out_is_null(void **state)
+UNIT_TEST(what_is_left_out_is_null)
 {
-    (void)state;
     struct columns columns;
     struct file file;
     struct row row;
@@ -278,9 +276,8 @@ static void what_is_left_out_is_null(void **state)
 }
 
 /* Goal: a file has any number of blocks, each of any number of rows. */
-static void blocks_follow_each_other(void **state)
+UNIT_TEST(blocks_follow_each_other)
 {
-    (void)state;
     struct columns columns = {0};
     struct file file;
     struct row rows[5];
@@ -309,9 +306,8 @@ static void blocks_follow_each_other(void **state)
 /* --- the schema ---------------------------------------------------------------------------------- */
 
 /* Goal: types that loads tell apart by their names have them: a DATETIME is no text (M34). */
-static void the_schema_names_logical_types(void **state)
+UNIT_TEST(the_schema_names_logical_types)
 {
-    (void)state;
     struct columns columns;
     struct file file;
     static const char schema[] =
@@ -345,9 +341,8 @@ static void the_schema_names_logical_types(void **state)
 }
 
 /* Goal: a schema that Avro has no name for, or that is none, is refused before a byte is written. */
-static void a_schema_has_names_types_and_modes(void **state)
+UNIT_TEST(a_schema_has_names_types_and_modes)
 {
-    (void)state;
     static const struct {
         const char *name;
         uint32_t type;
@@ -385,9 +380,8 @@ static enum err write_row(const struct columns *columns, struct bytes row)
 
 /* Goal: a row that does not fit its columns is told so, and one that does is measured. Method: each way
  * in which it may not, from a row that does. */
-static void a_row_that_does_not_fit_is_refused(void **state)
+UNIT_TEST(a_row_that_does_not_fit_is_refused)
 {
-    (void)state;
     struct columns columns;
     struct row row;
     all_types(&columns);
@@ -432,9 +426,8 @@ static void a_row_that_does_not_fit_is_refused(void **state)
 
 /* Goal: bytes that are no row are refused. Method: every prefix of a row that ends within a field, a
  * fixed-size value, a length beyond the end. */
-static void bytes_that_are_no_row_are_refused(void **state)
+UNIT_TEST(bytes_that_are_no_row_are_refused)
 {
-    (void)state;
     struct columns columns = {0};
     struct row row;
     add_column(&columns, "a", BIGQUERY_FIELD_BYTES, BIGQUERY_FIELD_NULLABLE);
@@ -458,12 +451,3 @@ static void bytes_that_are_no_row_are_refused(void **state)
         assert_int_equal(write_row(&columns, wrong[i]), ERR_INVALID);
     }
 }
-
-TEST_MAIN(bigquery_avro,
-          TEST(each_type_is_read_back),
-          TEST(what_is_left_out_is_null),
-          TEST(blocks_follow_each_other),
-          TEST(the_schema_names_logical_types),
-          TEST(a_schema_has_names_types_and_modes),
-          TEST(a_row_that_does_not_fit_is_refused),
-          TEST(bytes_that_are_no_row_are_refused))

@@ -154,9 +154,8 @@ static void draw_files(uint64_t *state)
 
 /* Goal: the jobs of a commit are found again by whoever plans it anew (ADR-0018). Method: plans of the
  * same files in 20 orders, 300 times. */
-static void a_plan_is_the_same_bytes_whatever_the_order(void **state)
+UNIT_TEST(a_plan_is_the_same_bytes_whatever_the_order)
 {
-    (void)state;
     static uint8_t first[1 << 16];
     static uint8_t other[1 << 16];
     uint64_t numbers = 1;
@@ -213,9 +212,8 @@ assert_job_is_sound(const struct plan *plan, uint32_t index, const struct plan_c
 
 /* Goal: every file and every temporary table is read by one job and no more, behind the job that fills it;
  * ids and targets are told apart. Method: 500 plans. */
-static void each_file_reaches_its_table_by_one_way(void **state)
+UNIT_TEST(each_file_reaches_its_table_by_one_way)
 {
-    (void)state;
     uint64_t numbers = 2;
     for (uint32_t round = 0; round < 500; round++) {
         draw_files(&numbers);
@@ -236,9 +234,8 @@ static void each_file_reaches_its_table_by_one_way(void **state)
 
 /* Goal: rows of a table become readable by one job, but for an append of two formats that needs no
  * temporary table (section 6.2). Method: count the jobs into each table over 500 plans. */
-static void one_job_makes_a_table_s_rows_readable(void **state)
+UNIT_TEST(one_job_makes_a_table_s_rows_readable)
 {
-    (void)state;
     uint64_t numbers = 3;
     for (uint32_t round = 0; round < 500; round++) {
         draw_files(&numbers);
@@ -261,9 +258,8 @@ static void one_job_makes_a_table_s_rows_readable(void **state)
     }
 }
 
-static void files_that_fit_go_straight_into_their_table(void **state)
+UNIT_TEST(files_that_fit_go_straight_into_their_table)
 {
-    (void)state;
     reset();
     add_files(T1, BIGQUERY_AVRO, 3);
     struct plan plan = make(&defaults);
@@ -277,9 +273,8 @@ static void files_that_fit_go_straight_into_their_table(void **state)
     end(&plan);
 }
 
-static void a_batch_job_s_names_hold_no_checkpoint(void **state)
+UNIT_TEST(a_batch_job_s_names_hold_no_checkpoint)
 {
-    (void)state;
     reset();
     old_names = true;
     add_file(T1, BIGQUERY_AVRO)->checkpoint = 0;
@@ -298,9 +293,8 @@ static void a_batch_job_s_names_hold_no_checkpoint(void **state)
     end(&plan);
 }
 
-static void overflow_of_two_formats_fills_tables_of_different_names(void **state)
+UNIT_TEST(overflow_of_two_formats_fills_tables_of_different_names)
 {
-    (void)state;
     reset();
     old_names = true;
     add_files(T1, BIGQUERY_AVRO, 2);
@@ -321,9 +315,8 @@ static void overflow_of_two_formats_fills_tables_of_different_names(void **state
 }
 
 /* Goal: what two formats would erase of each other goes through temporary tables (#72, 02321f0d). */
-static void replaced_rows_of_two_formats_go_through_temporary_tables(void **state)
+UNIT_TEST(replaced_rows_of_two_formats_go_through_temporary_tables)
 {
-    (void)state;
     for (uint8_t i = 0; i < 3; i++) {
         static const uint8_t writes[] = {
             BIGQUERY_WRITE_APPEND, BIGQUERY_WRITE_TRUNCATE, BIGQUERY_WRITE_TRUNCATE_DATA};
@@ -340,9 +333,8 @@ static void replaced_rows_of_two_formats_go_through_temporary_tables(void **stat
     }
 }
 
-static void kept_schemas_need_a_query_behind_the_copy(void **state)
+UNIT_TEST(kept_schemas_need_a_query_behind_the_copy)
 {
-    (void)state;
     reset();
     old_names = true;
     add_files(T1, BIGQUERY_AVRO, 2);
@@ -367,9 +359,8 @@ static void kept_schemas_need_a_query_behind_the_copy(void **state)
 
 /* Goal: more tables than a copy takes are gathered level by level, and one that is left alone is carried
  * up. Method: seven leaves, three to a copy: 3 + 3 + 1 at the first level. */
-static void copies_are_gathered_in_levels(void **state)
+UNIT_TEST(copies_are_gathered_in_levels)
 {
-    (void)state;
     reset();
     old_names = true;
     add_files(T1, BIGQUERY_AVRO, 7);
@@ -392,9 +383,8 @@ static void copies_are_gathered_in_levels(void **state)
     end(&plan);
 }
 
-static void a_load_holds_no_more_bytes_than_it_may(void **state)
+UNIT_TEST(a_load_holds_no_more_bytes_than_it_may)
 {
-    (void)state;
     reset();
     add_files(T1, BIGQUERY_AVRO, 4);
     files[0].bytes = 300;
@@ -418,9 +408,8 @@ static void assert_refused(const struct plan_config *config, const char *text)
     byte_writer_init(&message, message_memory, sizeof(message_memory));
 }
 
-static void what_a_commit_may_not_mix_is_refused(void **state)
+UNIT_TEST(what_a_commit_may_not_mix_is_refused)
 {
-    (void)state;
     reset();
     add_files(T1, BIGQUERY_AVRO, 3);
     files[2].checkpoint = 8;
@@ -433,9 +422,8 @@ static void what_a_commit_may_not_mix_is_refused(void **state)
     assert_refused(&defaults, "a commit has one file twice: gs://b/f100");
 }
 
-static void more_jobs_than_a_commit_may_have_are_refused(void **state)
+UNIT_TEST(more_jobs_than_a_commit_may_have_are_refused)
 {
-    (void)state;
     reset();
     add_files(T1, BIGQUERY_AVRO, 5);
     struct plan_config config = defaults;
@@ -452,9 +440,8 @@ static void more_jobs_than_a_commit_may_have_are_refused(void **state)
 }
 
 /* Goal: without memory a plan fails and keeps nothing. Method: each allocation fails in turn. */
-static void a_plan_without_memory_keeps_none(void **state)
+UNIT_TEST(a_plan_without_memory_keeps_none)
 {
-    (void)state;
     reset();
     add_files(T1, BIGQUERY_AVRO, 12);
     struct plan_config config = defaults;
@@ -472,9 +459,8 @@ static void a_plan_without_memory_keeps_none(void **state)
     }
 }
 
-static void a_copy_is_named_after_its_files_and_not_their_dataset(void **state)
+UNIT_TEST(a_copy_is_named_after_its_files_and_not_their_dataset)
 {
-    (void)state;
     reset();
     add_files(T1, BIGQUERY_AVRO, 2);
     struct plan_config config = defaults;
@@ -490,19 +476,3 @@ static void a_copy_is_named_after_its_files_and_not_their_dataset(void **state)
     plan_release(&moved);
     end(&other);
 }
-
-TEST_MAIN(plan,
-          TEST(a_plan_is_the_same_bytes_whatever_the_order),
-          TEST(each_file_reaches_its_table_by_one_way),
-          TEST(one_job_makes_a_table_s_rows_readable),
-          TEST(files_that_fit_go_straight_into_their_table),
-          TEST(a_batch_job_s_names_hold_no_checkpoint),
-          TEST(overflow_of_two_formats_fills_tables_of_different_names),
-          TEST(replaced_rows_of_two_formats_go_through_temporary_tables),
-          TEST(kept_schemas_need_a_query_behind_the_copy),
-          TEST(copies_are_gathered_in_levels),
-          TEST(a_load_holds_no_more_bytes_than_it_may),
-          TEST(what_a_commit_may_not_mix_is_refused),
-          TEST(more_jobs_than_a_commit_may_have_are_refused),
-          TEST(a_plan_without_memory_keeps_none),
-          TEST(a_copy_is_named_after_its_files_and_not_their_dataset))

@@ -53,9 +53,8 @@ static void find_orphan(struct host *host, const struct generic_user *user)
         host, last(host, &database_recover_method), &(struct database_recover_response){{xids, 2}});
 }
 
-static void a_later_barrier_aborts_what_a_zombie_prepared(void **state)
+UNIT_TEST(a_later_barrier_aborts_what_a_zombie_prepared)
 {
-    (void)state;
     struct host host;
     struct generic_user user;
     generic_user_init(&user, &database_two_phase);
@@ -74,9 +73,8 @@ static void a_later_barrier_aborts_what_a_zombie_prepared(void **state)
     host_fini(&host);
 }
 
-static void a_heuristically_committed_orphan_fails_the_job(void **state)
+UNIT_TEST(a_heuristically_committed_orphan_fails_the_job)
 {
-    (void)state;
     struct host host;
     struct generic_user user;
     generic_user_init(&user, &database_two_phase);
@@ -87,9 +85,8 @@ static void a_heuristically_committed_orphan_fails_the_job(void **state)
     host_fini(&host);
 }
 
-static void init_producer_id_is_retried_under_a_new_id(void **state)
+UNIT_TEST(init_producer_id_is_retried_under_a_new_id)
 {
-    (void)state;
     struct host host;
     struct generic_user user;
     generic_user_init(&user, &broker_two_phase);
@@ -108,9 +105,8 @@ static void init_producer_id_is_retried_under_a_new_id(void **state)
 }
 
 /* The final file exists, but is shorter than the committable says. */
-static void a_loss_is_reported_with_its_extent_or_skipped(void **state)
+UNIT_TEST(a_loss_is_reported_with_its_extent_or_skipped)
 {
-    (void)state;
     uint8_t memory[TWO_PHASE_FRAME_MAX];
     struct byte_writer frame;
     byte_writer_init(&frame, memory, sizeof(memory));
@@ -139,9 +135,8 @@ static void a_loss_is_reported_with_its_extent_or_skipped(void **state)
 }
 
 /* Such a prefix would hide the final files from their readers. */
-static void a_hiding_prefix_is_refused(void **state)
+UNIT_TEST(a_hiding_prefix_is_refused)
 {
-    (void)state;
     static const char *const prefixes[] = {"fine", "", ".a", "_a", "a/b"};
     for (size_t i = 0; i < ARRAY_COUNT(prefixes); i++) {
         struct generic_user user;
@@ -154,10 +149,3 @@ static void a_hiding_prefix_is_refused(void **state)
                          i == 0 ? ERR_OK : ERR_INVALID);
     }
 }
-
-TEST_MAIN(two_phase,
-          TEST(a_later_barrier_aborts_what_a_zombie_prepared),
-          TEST(a_heuristically_committed_orphan_fails_the_job),
-          TEST(init_producer_id_is_retried_under_a_new_id),
-          TEST(a_loss_is_reported_with_its_extent_or_skipped),
-          TEST(a_hiding_prefix_is_refused))

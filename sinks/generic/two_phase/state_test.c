@@ -8,9 +8,8 @@
 
 #define PREFIX BYTES_LITERAL("tx-")
 
-static void only_our_own_names_parse(void **state)
+UNIT_TEST(only_our_own_names_parse)
 {
-    (void)state;
     static const char *const foreign[] = {
         "",
         "tx",
@@ -47,9 +46,8 @@ static void assert_damage_is_refused(const struct byte_writer *frame)
 }
 
 /* Seeded ids of every magnitude, with the longest prefix. */
-static void frames_round_trip_and_refuse_damage(void **state)
+UNIT_TEST(frames_round_trip_and_refuse_damage)
 {
-    (void)state;
     static const uint8_t longest[TWO_PHASE_PREFIX_MAX] = {'p'};
     const struct bytes prefix = {longest, sizeof(longest)};
     for (uint64_t seed = 0; seed < 128; seed++) {
@@ -109,9 +107,8 @@ rulings(const uint32_t parallelism[2], struct two_phase_id found, enum two_phase
     return count;
 }
 
-static void exactly_one_subtask_aborts_each_leftover(void **state)
+UNIT_TEST(exactly_one_subtask_aborts_each_leftover)
 {
-    (void)state;
     for (uint32_t i = 0; i < 4 * 4 * 6; i++) {
         const uint32_t scale[] = {1 + i % 4, 1 + i / 4 % 4};
         const uint32_t subtask = i / 16;
@@ -131,8 +128,3 @@ static void exactly_one_subtask_aborts_each_leftover(void **state)
         assert_int_equal(rulings(scale, of_other_submission, TWO_PHASE_ABORT_IF_CURRENT), 1);
     }
 }
-
-TEST_MAIN(two_phase_state,
-          TEST(only_our_own_names_parse),
-          TEST(frames_round_trip_and_refuse_damage),
-          TEST(exactly_one_subtask_aborts_each_leftover))

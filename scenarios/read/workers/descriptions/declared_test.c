@@ -51,9 +51,8 @@ static const char *problem_of(struct text_pool *texts, enum file_kind kind, stru
     return file.problem_or_null == NULL ? "" : file.problem_or_null;
 }
 
-static void settings_are_read_with_googles_defaults(void **state)
+UNIT_TEST(settings_are_read_with_googles_defaults)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct document file = {.texts = &texts, .path = "f"};
     const struct described *all =
@@ -86,9 +85,8 @@ static struct described queue_of(struct text_pool *texts, const char *url, const
     return queue;
 }
 
-static void a_queue_overrides_the_parts_of_a_url(void **state)
+UNIT_TEST(a_queue_overrides_the_parts_of_a_url)
 {
-    (void)state;
     static const char *const cases[][3] = {
         {"/a?b", "{host: h}", "https://h/a?b"},
         {"/a?b", "{pathOverride: {path: /c}, port: 81}", "/c?b"},
@@ -109,9 +107,8 @@ static void a_queue_overrides_the_parts_of_a_url(void **state)
     text_pool_fini(&texts);
 }
 
-static void each_version_and_kind_of_queue_is_read(void **state)
+UNIT_TEST(each_version_and_kind_of_queue_is_read)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct described queue = queue_of(
         &texts,
@@ -134,9 +131,8 @@ static void each_version_and_kind_of_queue_is_read(void **state)
     text_pool_fini(&texts);
 }
 
-static void one_subscription_of_a_list_keeps_its_own_problem(void **state)
+UNIT_TEST(one_subscription_of_a_list_keeps_its_own_problem)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct document file = {.texts = &texts, .path = "f"};
     const struct described *all = described_subscriptions(
@@ -153,9 +149,8 @@ static void one_subscription_of_a_list_keeps_its_own_problem(void **state)
     text_pool_fini(&texts);
 }
 
-static void an_unknown_setting_is_refused_and_a_transform_is_a_question(void **state)
+UNIT_TEST(an_unknown_setting_is_refused_and_a_transform_is_a_question)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct document file = {.texts = &texts, .path = "f"};
     const struct described *source = described_subscriptions(
@@ -171,9 +166,8 @@ static void an_unknown_setting_is_refused_and_a_transform_is_a_question(void **s
     text_pool_fini(&texts);
 }
 
-static void app_engines_queue_yaml_keeps_its_limits(void **state)
+UNIT_TEST(app_engines_queue_yaml_keeps_its_limits)
 {
-    (void)state;
 #define TWO                                                                                        \
     "total_storage_limit: 1G\nqueue:\n- {name: a, mode: pull}\n- name: b\n  rate: 30/m\n  "        \
     "bucket_size: 7\n  max_concurrent_requests: 2\n  target: w\n  retry_parameters: "              \
@@ -214,9 +208,8 @@ static void app_engines_queue_yaml_keeps_its_limits(void **state)
     text_pool_fini(&texts);
 }
 
-static void only_a_whole_task_gives_all_its_headers(void **state)
+UNIT_TEST(only_a_whole_task_gives_all_its_headers)
 {
-    (void)state;
     struct text_pool texts = {0};
     assert_false(
         queue_of(&texts, "/", "httpRequest: {oidcToken: {audience: a}}").queue.has_request);
@@ -228,9 +221,8 @@ static void only_a_whole_task_gives_all_its_headers(void **state)
     text_pool_fini(&texts);
 }
 
-static void terraforms_state_and_plan_are_read(void **state)
+UNIT_TEST(terraforms_state_and_plan_are_read)
 {
-    (void)state;
     static const char *const files[] = {
         "{version: 4, resources: [{type: google_pubsub_topic, instances: [{attributes: {name: "
         "t}}]},"
@@ -249,9 +241,8 @@ static void terraforms_state_and_plan_are_read(void **state)
     text_pool_fini(&texts);
 }
 
-static void each_generation_of_function_is_read(void **state)
+UNIT_TEST(each_generation_of_function_is_read)
 {
-    (void)state;
     static const struct {
         const char *text;
         uint64_t timeout_s;
@@ -281,9 +272,8 @@ static void each_generation_of_function_is_read(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_setup_file_keeps_its_values(void **state)
+UNIT_TEST(a_setup_file_keeps_its_values)
 {
-    (void)state;
     struct text_pool texts = {0};
     struct document file = {.texts = &texts, .path = "f"};
     const struct setup_file setup =
@@ -302,9 +292,8 @@ static void a_setup_file_keeps_its_values(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_bad_entry_is_refused_with_its_place(void **state)
+UNIT_TEST(a_bad_entry_is_refused_with_its_place)
 {
-    (void)state;
     static const struct {
         enum file_kind kind;
         const char *text;
@@ -360,9 +349,8 @@ static void a_bad_entry_is_refused_with_its_place(void **state)
     text_pool_fini(&texts);
 }
 
-static void a_damaged_file_is_read_or_refused_in_one_line(void **state)
+UNIT_TEST(a_damaged_file_is_read_or_refused_in_one_line)
 {
-    (void)state;
     static const char *const files[] = {SUBSCRIPTION, QUEUE, SETUP, FUNCTION};
     for (uint64_t seed = 0; seed < 8000; seed++) {
         struct text_pool texts = {0};
@@ -377,17 +365,3 @@ static void a_damaged_file_is_read_or_refused_in_one_line(void **state)
         text_pool_fini(&texts);
     }
 }
-
-TEST_MAIN(declared,
-          TEST(settings_are_read_with_googles_defaults),
-          TEST(a_queue_overrides_the_parts_of_a_url),
-          TEST(each_version_and_kind_of_queue_is_read),
-          TEST(one_subscription_of_a_list_keeps_its_own_problem),
-          TEST(an_unknown_setting_is_refused_and_a_transform_is_a_question),
-          TEST(app_engines_queue_yaml_keeps_its_limits),
-          TEST(only_a_whole_task_gives_all_its_headers),
-          TEST(terraforms_state_and_plan_are_read),
-          TEST(each_generation_of_function_is_read),
-          TEST(a_setup_file_keeps_its_values),
-          TEST(a_bad_entry_is_refused_with_its_place),
-          TEST(a_damaged_file_is_read_or_refused_in_one_line))
