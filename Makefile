@@ -52,11 +52,6 @@ TEST_SECONDS ?= 900
 MEMCHECK_SECONDS ?= 3000
 # determinism and foreign take one in so many scenarios.
 COMPARE_EVERY ?= 5
-# The other budgets of check-full; docs/project/contributing.md explains them.
-FULL_TIME ?= 2
-FULL_SEEDS ?= 3000
-FULL_EXPLORE ?= 10
-FULL_MEMCHECK ?= 4
 
 # Sanitizers stop at the first finding; the defaults above that are too mild are raised here.
 export ASAN_OPTIONS ?= detect_stack_use_after_return=1:strict_string_checks=1
@@ -586,15 +581,10 @@ mutants-sample: $(if $(WITH_CI_STEPS),build/debug/sinkproof unit-programs)
 GATE_DOCS := unit-core unit-commands unit-quick unit-asan unit-asan-quick python-manual cases-runner \
     $(TUTORIALS) clean-root dist
 
-FULL_STEPS := $(filter-out determinism fuzz-smoke html-check,$(CHECK_STEPS)) matrix \
-    matrix-full,MATRIX_SEEDS=1-$(FULL_SEEDS) explore,EXPLORE_EVERY=$(FULL_EXPLORE) x1-l \
-    memcheck,MEMCHECK_SECONDS=$(FULL_MEMCHECK) foreign,N_FOREIGN=$(N_FOREIGN) cross \
-    determinism,N=$(N) fuzz-smoke,TIME=$(FULL_TIME)
-LONG_STEPS := $(CHECK_STEPS) $(FULL_STEPS) $(INTEROP_STEPS) $(KNOWN_BUG_STEPS) $(PACKAGE_STEPS)
+LONG_STEPS := $(CHECK_STEPS) matrix matrix-full explore x1-l memcheck foreign cross $(INTEROP_STEPS) \
+    $(KNOWN_BUG_STEPS) $(PACKAGE_STEPS)
 # tools/gates/soak_jobs.py does the work of these in small jobs, or the other gates do it.
-comma := ,
-SPLIT_STEPS := mutants determinism known-bug-cases controls unit-quick \
-    $(addsuffix $(comma)%,matrix-full explore memcheck foreign determinism fuzz-smoke)
+SPLIT_STEPS := mutants determinism known-bug-cases controls unit-quick matrix-full explore memcheck foreign
 SOAK_STEPS := $(sort $(filter-out $(ALL_CI_STEPS) $(RELEASE_STEPS) $(SPLIT_STEPS),$(LONG_STEPS)))
 
 DEMO_WRAPPER ?=
@@ -636,18 +626,15 @@ soak: ## all the rest, longest wait first, for TIME=1h; it resumes, and prints i
 	@tools/setup full
 	@tools/gates/soak.py $(TIME)
 
-# The names of earlier gates. Each runs its steps to their end, in this checkout.
-ALIASES := check check-full check-all interop known-bug package-check
-STEPS_OF_check := $(CHECK_STEPS)
-STEPS_OF_check-full := $(FULL_STEPS)
-STEPS_OF_check-all := $(ALL_CI_STEPS) cases $(LONG_STEPS)
+# Parts of soak. Each runs its steps to their end, in this checkout.
+SOAK_PARTS := interop known-bug package-check
 STEPS_OF_interop := $(INTEROP_STEPS)
 STEPS_OF_known-bug := $(KNOWN_BUG_STEPS)
 STEPS_OF_package-check := $(PACKAGE_STEPS)
 
-.PHONY: $(ALIASES)
-$(ALIASES):
-	@tools/setup $(if $(filter check%,$@),full,test)
+.PHONY: $(SOAK_PARTS)
+$(SOAK_PARTS):
+	@tools/setup test
 	@$(COMPILE_PYTHON)
 	+@$(GATES) --in-order $(STEPS_OF_$@)
 
@@ -665,7 +652,7 @@ help: ## this list
 	@FIRST='run test release-check soak cases release install wheel clean help' ALL='$(ALL)' tools/make/help \
 	    'test $(TEST_STEPS)' '.ci/run $(ALL_CI_STEPS)' 'release-check $(RELEASE_STEPS)' 'soak $(LONG_STEPS)'
 ifneq ($(ALL),)
-	@printf '\nNames for parts of the gates; "make -n NAME" lists the steps:\n  %s\n' '$(ALIASES)'
+	@printf '\nNames for parts of soak; "make -n NAME" lists the steps:\n  %s\n' '$(SOAK_PARTS)'
 	@printf '\nSelections of "make cases"; SEEDS=1-5000 or SEEDS=default sets their budget:\n'
 	@echo $(CASE_GROUPS) | fold -s -w 98 | sed 's/^/  /; s/ $$//'
 endif

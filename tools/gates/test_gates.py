@@ -281,21 +281,13 @@ def test_make_test_compiles_no_optimised_objects():
     assert set(re.findall(r"-o build/(\w+)/\S*\.o$", commands, re.MULTILINE)) == {"debug"}
 
 
-def test_the_three_gates_have_every_step_of_the_older_names(monkeypatch):
+def test_the_three_gates_have_every_long_step(monkeypatch):
     gates = [*steps_of("test", "WITH_CI_STEPS=1"), *steps_of("release-check")]
     monkeypatch.chdir(HERE.parent.parent)
     gates += soak_jobs.make_words("SOAK_STEPS")
-    left = {step.split(",")[0] for step in set(steps_of("check-all")) - set(gates)}
-    cases = {"cases", "controls", "known-bug-cases"}
-    in_jobs = {
-        "mutants",
-        "matrix-full",
-        "explore",
-        "fuzz-smoke",
-        "memcheck",
-        "determinism",
-        "foreign",
-    }
+    left = set(soak_jobs.make_words("LONG_STEPS")) - set(gates)
+    cases = {"controls", "known-bug-cases"}
+    in_jobs = {"mutants", "matrix-full", "explore", "memcheck", "determinism", "foreign"}
     assert left == {"unit-quick", *cases, *in_jobs}
 
 
