@@ -1,10 +1,11 @@
 /* Any bytes are refused in one line, or are a worker's sample whose marked rows can be recognised. As the
  * response to a push, they have a status once the connection has ended. As the items of a history,
- * they are read to an end. */
+ * they are read to an end. As a program's output, they do not grow when they are masked. */
 #include "scenarios/read/workers/envelope.h"
 #include "scenarios/read/workers/markers.h"
 #include "scenarios/read/workers/sample_lines.h"
 #include "scenarios/read/workers/sample_times.h"
+#include "sim/os/masking.h"
 #include "sim/tests/fuzz/target.h"
 #include "sim/worker/call_log.h"
 #include "sim/worker/history.h"
@@ -62,6 +63,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
             CHECK(markers_next(&row) != 0);
         }
     }
+    uint8_t *output = (uint8_t *)text_copy(&pool, (struct bytes){data, size});
+    CHECK(masking_output(output, size) <= size);
     text_pool_fini(&pool);
     return 0;
 }
