@@ -228,13 +228,8 @@ UNIT_TEST(lanes_show_what_was_done_and_what_was_learnt)
          .words = "does not know"},
         {.time_ns = UINT64_C(87000000000000), .kind = REPORT_ROW_END, .words = "one too many"},
     };
-    static const struct report_request request = {.from = 1,
-                                                  .to = 3,
-                                                  .sent = 1,
-                                                  .effect = 2,
-                                                  .heard = 3,
-                                                  .took_effect = true,
-                                                  .learnt = REPORT_LEARNT_UNKNOWN};
+    static const struct report_request request = {
+        .from = 1, .to = 3, .sent = 1, .effect = 2, .heard = 3, .learnt = REPORT_LEARNT_UNKNOWN};
     static const struct report_life life = {.lane = 1, .from = 0, .to = 3, .is_killed = true};
     struct report_evidence evidence[2] = {{.has_fails = false}};
     evidence[1].has_fails = true;

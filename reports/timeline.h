@@ -49,7 +49,6 @@ struct report_request {
     uint32_t sent;   /* rows; REPORT_NO_ROW: not seen */
     uint32_t effect; /* where the service did it, or refused it */
     uint32_t heard;
-    bool took_effect;
     bool is_lost; /* in the whole run it did nothing, and the caller does not know */
     enum report_learnt learnt;
 };

@@ -284,7 +284,6 @@ static void note_request(struct maker *maker, const struct journal_entry *entry,
         request->sent = row;
     } else if (is_world(entry->kind) && request->effect == REPORT_NO_ROW) {
         request->effect = row;
-        request->took_effect = entry->kind != WORLD_REFUSED;
     } else if (entry->kind == WIRE_ANSWERED || entry->kind == WIRE_DROPPED ||
                entry->kind == WIRE_EXPIRED) {
         request->heard = request->heard == REPORT_NO_ROW ? row : request->heard;

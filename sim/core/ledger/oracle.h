@@ -93,7 +93,6 @@ struct judge_facts {
     bool at_destination;         /* a checkpoint's records must be at the destination itself, also
                                      of a staged sink */
     bool shares_thread;          /* processor time delays what a half does */
-    bool fencing_token;          /* the sink declares one */
     bool has_real_client;        /* which may also write outside its destinations */
     bool own_identities;         /* a staged sink's requests have identities of their own, for each
                                      commits many envelopes: which may leave is not told by them */

@@ -594,7 +594,7 @@ static void count_effect(struct ledger *ledger, const struct journal_entry *entr
 static bool is_unusual_effect(const struct ledger *ledger, const struct journal_entry *entry)
 {
     /* The rows of a real client are read back, which needs to know of each write. */
-    if (entry->record == 0 || ledger->facts->fencing_token || ledger->log->by_key) {
+    if (entry->record == 0 || ledger->log->by_key) {
         return true;
     }
     const struct ledger_record *record = ledger_record(ledger, entry->record);

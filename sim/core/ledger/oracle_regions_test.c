@@ -152,41 +152,6 @@ static uint32_t send(struct kit *kit, uint32_t subtask)
     return kit_send(kit, (lane)(kit_committer + subtask), 0);
 }
 
-/* Goal: a token fences the attempts of one region among themselves, and all of them at a start of the
- * whole job. */
-UNIT_TEST(a_token_fences_within_a_region)
-{
-    struct kit kit;
-    kit_init(&kit, &oracle_attempt_fenced);
-    kit_regions(&kit);
-    kit.facts.fencing_token = true;
-    kit_start(&kit);
-    const uint32_t old = send(&kit, 1);
-    kit_restart_region(&kit, 1, 0);
-    kit_effect(&kit, WORLD_CREATED, HALF + 1, 11, send(&kit, 1));
-    kit_effect(&kit, WORLD_CREATED, 1, 12, send(&kit, 0));
-    assert_int_equal(kit_verdict(&kit), VERDICT_OK);
-    kit_effect(&kit, WORLD_CREATED, HALF + 1, 13, old);
-    assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
-}
-
-UNIT_TEST(a_token_of_a_new_start_fences_all_regions)
-{
-    struct kit kit;
-    kit_init(&kit, &oracle_attempt_fenced);
-    kit_regions(&kit);
-    kit.facts.fencing_token = true;
-    kit_start(&kit);
-    const uint32_t old = send(&kit, 0);
-    kit_restart(&kit, 0);
-    kit.attempts[0] = kit.attempt;
-    kit.attempts[1] = kit.attempt;
-    kit_effect(&kit, WORLD_CREATED, HALF + 1, 11, send(&kit, 1));
-    assert_int_equal(kit_verdict(&kit), VERDICT_OK);
-    kit_effect(&kit, WORLD_CREATED, 1, 12, old);
-    assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
-}
-
 UNIT_TEST(the_next_attempt_of_a_region_may_send)
 {
     struct kit kit;

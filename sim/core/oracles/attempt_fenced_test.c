@@ -1,13 +1,12 @@
-/* attempt-fenced: close ends sending, and a token ends the past.
+/* attempt-fenced: close ends sending.
  * link: sim/core/ledger/oracle_testkit
  */
 #include "sim/core/ledger/oracle_testkit.h"
 #include "sinks/base/test.h"
 
-static void prepare(struct kit *kit, bool token)
+static void prepare(struct kit *kit)
 {
     kit_init(kit, &oracle_attempt_fenced);
-    kit->facts.fencing_token = token;
     kit_start(kit);
 }
 
@@ -19,7 +18,7 @@ static void end_half(struct kit *kit, enum journal_kind kind)
 UNIT_TEST(a_new_attempt_may_send_where_the_old_one_ended)
 {
     struct kit kit;
-    prepare(&kit, false);
+    prepare(&kit);
     kit_answer(&kit, kit_send(&kit, kit_committer, 1));
     end_half(&kit, HOST_CLOSE);
     end_half(&kit, HOST_CLOSED);
@@ -32,7 +31,7 @@ UNIT_TEST(a_new_attempt_may_send_where_the_old_one_ended)
 UNIT_TEST(a_zombie_may_outlive_many_attempts)
 {
     struct kit kit;
-    prepare(&kit, false);
+    prepare(&kit);
     for (uint32_t restart = 0; restart < 64; restart++) {
         kit_restart(&kit, 0);
         end_half(&kit, HOST_CLOSE);
@@ -49,7 +48,7 @@ UNIT_TEST(a_zombie_may_outlive_many_attempts)
 UNIT_TEST(a_replaced_attempt_that_runs_on_may_send)
 {
     struct kit kit;
-    prepare(&kit, false);
+    prepare(&kit);
     kit_restart(&kit, 0);
     end_half(&kit, HOST_CLOSE);
     kit.attempt = 1;
@@ -63,7 +62,7 @@ UNIT_TEST(a_replaced_attempt_that_runs_on_may_send)
 UNIT_TEST(many_attempts_are_told_apart)
 {
     struct kit kit;
-    prepare(&kit, false);
+    prepare(&kit);
     for (uint32_t attempt = 0; attempt < 70; attempt++) {
         (void)kit_send(&kit, kit_committer, 1);
         end_half(&kit, HOST_CLOSE);
@@ -77,7 +76,7 @@ UNIT_TEST(a_send_after_the_end_is_a_violation)
     const enum journal_kind ends[] = {HOST_CLOSE, HOST_CLOSED, HOST_CRASHED};
     for (size_t index = 0; index < ARRAY_COUNT(ends); index++) {
         struct kit kit;
-        prepare(&kit, false);
+        prepare(&kit);
         end_half(&kit, ends[index]);
         assert_int_equal(kit_verdict(&kit), VERDICT_OK);
         (void)kit_send(&kit, kit_committer, 1);
@@ -92,7 +91,7 @@ UNIT_TEST(a_send_that_the_host_drops_counts)
     const enum contract_rule rules[] = {CONTRACT_SEND_AFTER_CLOSE, CONTRACT_SEND_AFTER_CLOSED};
     for (size_t index = 0; index < ARRAY_COUNT(rules); index++) {
         struct kit kit;
-        prepare(&kit, false);
+        prepare(&kit);
         (void)kit_note(&kit,
                        (struct journal_entry){.kind = HOST_CONTRACT,
                                               .code = (uint8_t)CONTRACT_UNKNOWN_TOKEN,
@@ -106,30 +105,13 @@ UNIT_TEST(a_send_that_the_host_drops_counts)
     }
 }
 
-static enum verdict old_request_lands_after_new_one(bool token)
+UNIT_TEST(a_request_of_an_old_attempt_may_land_late)
 {
     struct kit kit;
-    prepare(&kit, token);
+    prepare(&kit);
     const uint32_t old = kit_send(&kit, kit_committer, 1);
     kit_restart(&kit, 0);
     kit_effect(&kit, WORLD_CREATED, 1, 1, kit_send(&kit, kit_committer, 1));
     kit_effect(&kit, WORLD_CREATED, 1, 1, old);
-    return kit_verdict(&kit);
-}
-
-UNIT_TEST(a_token_fences_what_was_sent_before)
-{
-    assert_int_equal(old_request_lands_after_new_one(false), VERDICT_OK);
-    assert_int_equal(old_request_lands_after_new_one(true), VERDICT_VIOLATION);
-}
-
-UNIT_TEST(an_old_request_that_lands_first_is_fine)
-{
-    struct kit kit;
-    prepare(&kit, true);
-    const uint32_t old = kit_send(&kit, kit_committer, 1);
-    kit_restart(&kit, 0);
-    kit_effect(&kit, WORLD_CREATED, 1, 1, old);
-    kit_effect(&kit, WORLD_CREATED, 2, 2, kit_send(&kit, kit_committer, 2));
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }

@@ -14,12 +14,6 @@ struct append *append_make(const struct allocator *allocator)
     return append;
 }
 
-struct append_row *
-append_row_make(const struct allocator *allocator, struct bytes serialized, uint64_t token)
-{
-    return append_row_make_with_tail(allocator, serialized, (struct bytes){0}, token);
-}
-
 struct append_row *append_row_make_with_tail(const struct allocator *allocator,
                                              struct bytes serialized,
                                              struct bytes tail,

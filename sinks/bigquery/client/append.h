@@ -52,8 +52,6 @@ static inline struct append *append_of(struct list_link *link)
 
 /* NULL without memory. */
 struct append *append_make(const struct allocator *allocator);
-struct append_row *
-append_row_make(const struct allocator *allocator, struct bytes serialized, uint64_t token);
 struct append_row *append_row_make_with_tail(const struct allocator *allocator,
                                              struct bytes serialized,
                                              struct bytes tail,
