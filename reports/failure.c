@@ -69,7 +69,7 @@ static bool is_same_class(const struct report_violation *a, const struct report_
            strcmp(a->class_or_null, b->class_or_null) == 0;
 }
 
-static bool breaks(const struct report_violation *violation, const char *oracle)
+bool report_violation_breaks(const struct report_violation *violation, const char *oracle)
 {
     for (size_t i = 0; i < violation->oracle_count; i++) {
         if (strcmp(violation->oracles[i], oracle) == 0) {
@@ -86,7 +86,7 @@ bool failure_repeats(const struct report_violation *violations, size_t index)
          earlier < later && later->cause_or_null == NULL;
          earlier++) {
         const bool is_other_view = strcmp(earlier->oracles[0], later->oracles[0]) != 0 &&
-                                   breaks(later, earlier->oracles[0]);
+                                   report_violation_breaks(later, earlier->oracles[0]);
         if (earlier->novelty == later->novelty && is_other_view && is_same_class(earlier, later)) {
             return true;
         }

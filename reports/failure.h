@@ -57,4 +57,6 @@ void failure_fingerprint(const char *scenario,
                          const struct report_violation *violation,
                          char fingerprint[FAILURE_FINGERPRINT_SIZE]);
 
+bool report_violation_breaks(const struct report_violation *violation, const char *oracle);
+
 #endif

@@ -98,7 +98,8 @@ static void print_head(FILE *file, const struct report_gate *gate)
 
 /* --- cells ------------------------------------------------------------------------------------- */
 
-static const struct report_gate_arm *find_arm(const struct report_gate_cell *cell, const char *side)
+const struct report_gate_arm *report_gate_arm_of(const struct report_gate_cell *cell,
+                                                 const char *side)
 {
     for (size_t i = 0; i < cell->arm_count; i++) {
         if (strcmp(cell->arms[i].side, side) == 0) {
@@ -121,8 +122,8 @@ static void print_throughput(FILE *file, const struct report_gate_arm *arm)
 
 static void print_cell(FILE *file, const struct report_gate_cell *cell)
 {
-    const struct report_gate_arm *baseline = find_arm(cell, "baseline");
-    const struct report_gate_arm *candidate = find_arm(cell, "candidate");
+    const struct report_gate_arm *baseline = report_gate_arm_of(cell, "baseline");
+    const struct report_gate_arm *candidate = report_gate_arm_of(cell, "candidate");
     char text[32];
     (void)fprintf(file,
                   "  %6" PRIu32 " %-4s %2" PRIu32 " x %-3" PRIu32 " %3" PRIu64,
@@ -145,7 +146,7 @@ static void print_cell(FILE *file, const struct report_gate_cell *cell)
         file, " %8s", cell->has_ratios ? hundredths_text(cell->latency_ratio, text) : "-");
     (void)fprintf(file, " %8s", time_text(candidate->wait_p95, text));
     (void)fprintf(file, " %8s", time_text(candidate->drain_p95, text));
-    const struct report_gate_arm *replay = find_arm(cell, "replay");
+    const struct report_gate_arm *replay = report_gate_arm_of(cell, "replay");
     (void)fprintf(file,
                   " %6" PRIu64 " %2" PRIu64 "  %s (%s)",
                   replay == NULL ? 0 : replay->again,
@@ -213,7 +214,7 @@ static void print_stage_1(FILE *file, const struct report_gate_candidate *candid
     for (size_t i = 0; i < cell->arm_count; i++) {
         print_repetitions(file, &cell->arms[i]);
     }
-    const struct report_gate_arm *replay = find_arm(cell, "replay");
+    const struct report_gate_arm *replay = report_gate_arm_of(cell, "replay");
     if (replay != NULL) {
         (void)fprintf(file, "    replay: %" PRIu64 " effects doubled\n", replay->doubled);
     }

@@ -136,4 +136,8 @@ void report_gate_text(FILE *file, const struct report_gate *gate);
 /* One JSON object, "schema": 1. False when it could not be written. */
 bool report_gate_json(FILE *file, const struct report_gate *gate);
 
+/* The arm of a side, or NULL. */
+const struct report_gate_arm *report_gate_arm_of(const struct report_gate_cell *cell,
+                                                 const char *side);
+
 #endif

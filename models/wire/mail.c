@@ -1,14 +1,10 @@
 #include "models/wire/mail.h"
 
 #include "models/wire/frames/http.h"
+#include "models/wire/frames/protocol.h"
 #include "models/wire/json_bytes.h"
 #include "sim/os/words.h"
 #include "sinks/base/base64.h"
-
-static bool has_text(struct bytes text, const char *part)
-{
-    return frame_find(text, part) < text.size;
-}
 
 static void append_base64(struct buffer *plain, struct bytes text)
 {
@@ -55,7 +51,7 @@ static json_t *header_of(struct text_pool *texts, struct bytes headers, const ch
             continue;
         }
         (void)words_split(&word, '?');
-        if (has_text(words_split(&word, '?'), "b")) {
+        if (frame_has(words_split(&word, '?'), "b")) {
             append_base64(&plain, words_split(&word, '?'));
         } else {
             append_quoted(&plain, words_split(&word, '?'), true);
@@ -116,9 +112,9 @@ static json_t *part_of(struct text_pool *texts, struct bytes headers, struct byt
 {
     const struct bytes encoding = http1_header_among(headers, "content-transfer-encoding");
     struct buffer plain = {0};
-    if (has_text(encoding, "base64")) {
+    if (frame_has(encoding, "base64")) {
         append_base64(&plain, body);
-    } else if (has_text(encoding, "quoted-printable")) {
+    } else if (frame_has(encoding, "quoted-printable")) {
         append_quoted(&plain, body, false);
     } else {
         buffer_append(&plain, body);

@@ -66,6 +66,19 @@ bool words_contain(const char *list, struct bytes word)
     return false;
 }
 
+bool words_list_has(const char *const *list, const char *text)
+{
+    while (*list != NULL && strcmp(*list, text) != 0) {
+        list++;
+    }
+    return *list != NULL;
+}
+
+bool words_start_with(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
 const char *words_printable(struct text_pool *pool, struct bytes text)
 {
     const size_t shown = text.size < PRINTABLE_MAX ? text.size : PRINTABLE_MAX;

@@ -25,6 +25,11 @@ static inline bool words_equal(struct bytes text, const char *other)
     return bytes_equal(text, bytes_of_text(other));
 }
 
+/* Whether a list that ends with NULL has the text. */
+bool words_list_has(const char *const *list, const char *text);
+
+bool words_start_with(const char *text, const char *prefix);
+
 /* Valid UTF-8 without control characters: other bytes are shown as \xNN, and a long text ends in
  * "...". */
 const char *words_printable(struct text_pool *pool, struct bytes text);

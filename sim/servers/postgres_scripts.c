@@ -1,5 +1,6 @@
 #include "sim/servers/postgres_scripts.h"
 
+#include "models/wire/frames/protocol.h"
 #include "sim/os/words.h"
 #include "sim/servers/postgres_client.h"
 #include "sim/servers/scripts.h"
@@ -89,11 +90,6 @@ static bool begins(const struct error *error, const char *words)
     return frame_skip_words(&statement, words);
 }
 
-static bool has(struct bytes text, const char *part)
-{
-    return frame_find(text, part) < text.size;
-}
-
 /* psql goes on after any error. But a missing constraint or trigger would change the verdict, so only those
  * errors pass that leave the tables as the script means them. */
 static bool is_harmless(const struct error *error)
@@ -101,16 +97,17 @@ static bool is_harmless(const struct error *error)
     const struct bytes statement = error->statement;
     /* As in the output of pg_dump --clean. */
     const bool drops =
-        begins(error, "drop") ||
-        (begins(error, "alter") && has(statement, " drop ") && !has(statement, " add "));
+        begins(error, "drop") || (begins(error, "alter") && frame_has(statement, " drop ") &&
+                                  !frame_has(statement, " add "));
     if (drops && words_contain("42P01 42704 42883 3F000", error->state)) {
         return true;
     }
     /* Settings, statistics and commands of a newer release. */
-    if ((begins(error, "set") && has(error->message, "unrecognized configuration parameter")) ||
-        (begins(error, "select") && has(statement, "pg_catalog.pg_restore_")) ||
-        has(error->message, "invalid command \\restrict") ||
-        has(error->message, "invalid command \\unrestrict")) {
+    if ((begins(error, "set") &&
+         frame_has(error->message, "unrecognized configuration parameter")) ||
+        (begins(error, "select") && frame_has(statement, "pg_catalog.pg_restore_")) ||
+        frame_has(error->message, "invalid command \\restrict") ||
+        frame_has(error->message, "invalid command \\unrestrict")) {
         return true;
     }
     /* They exist already. */
@@ -122,7 +119,7 @@ static bool is_harmless(const struct error *error)
     /* Every login is a superuser's. */
     return begins(error, "grant") || begins(error, "revoke") || begins(error, "comment on") ||
            begins(error, "alter default privileges") ||
-           (begins(error, "alter") && has(statement, " owner to "));
+           (begins(error, "alter") && frame_has(statement, " owner to "));
 }
 
 /* A script may name its owners and its database without creating them. False for any other error. */

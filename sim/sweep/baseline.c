@@ -162,23 +162,13 @@ static bool is_of_check(const struct old_run *old)
     return strncmp(old->scenario, "check/", strlen("check/")) == 0;
 }
 
-static bool names_oracle(const struct report_violation *violation, const char *oracle)
-{
-    for (size_t i = 0; i < violation->oracle_count; i++) {
-        if (strcmp(violation->oracles[i], oracle) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A check of 0.4.0 or earlier has no causes, and names each failing run after one of its oracles. */
 static bool is_alike_in_check(const struct report_violation *a, const struct report_violation *b)
 {
     if (a->cause_or_null != NULL && b->cause_or_null != NULL) {
         return strcmp(a->cause_or_null, b->cause_or_null) == 0;
     }
-    return names_oracle(a, b->oracles[0]) || names_oracle(b, a->oracles[0]);
+    return report_violation_breaks(a, b->oracles[0]) || report_violation_breaks(b, a->oracles[0]);
 }
 
 /* Its place in a list, or the list's length. */

@@ -215,7 +215,7 @@ static void add_counted(struct summary *summary, uint64_t seed, const struct res
     behaviour_add(&summary->behaviour, seed, &result->marks);
 }
 
-static uint64_t broken_oracles(const struct result *result)
+uint64_t summary_broken_oracles(const struct result *result)
 {
     uint64_t oracles = 0;
     for (uint32_t i = 0; i < result->finding_count; i++) {
@@ -271,7 +271,7 @@ void summary_add_counts(struct summary *summary, uint64_t seed, const struct res
 
 uint64_t summary_add(struct summary *summary, uint64_t seed, const struct result *result)
 {
-    const uint64_t oracles = broken_oracles(result);
+    const uint64_t oracles = summary_broken_oracles(result);
     summary_add_counts(summary, seed, result);
     for (uint32_t i = 0; i < result->finding_count; i++) {
         summary_add_violation(summary, seed, oracles, &result->findings[i]);

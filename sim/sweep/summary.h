@@ -215,4 +215,7 @@ enum status summary_status(const struct report_run *run);
 /* Void the verdict of a judged sweep. */
 void summary_doubt(struct report_run *run, struct text_pool *texts, const char *why);
 
+/* A bit for each oracle with a finding in the result. */
+uint64_t summary_broken_oracles(const struct result *result);
+
 #endif

@@ -49,14 +49,6 @@ static const char **list_of(struct text_pool *pool, struct bytes rest)
     return items;
 }
 
-static bool list_has(const char *const *list, const char *item)
-{
-    while (*list != NULL && strcmp(*list, item) != 0) {
-        list++;
-    }
-    return *list != NULL;
-}
-
 static bool are_equal(const char *const *a, const char *const *b)
 {
     for (; *a != NULL && *b != NULL && strcmp(*a, *b) == 0; a++) {
@@ -111,12 +103,12 @@ static const char *const *changed_variables(struct probe *probe, pid_t id)
         text_memory(probe->pool, before_count + block.size + 1, sizeof(*changes));
     size_t count = 0;
     for (const char *const *at = given; *at != NULL; at++) {
-        if (!is_ours(*at) && !list_has(after, *at)) {
+        if (!is_ours(*at) && !words_list_has(after, *at)) {
             changes[count++] = text_format(probe->pool, "%.*s", (int)strcspn(*at, "="), *at);
         }
     }
     for (const char *const *at = after; *at != NULL; at++) {
-        if (!is_ours(*at) && !list_has(given, *at)) {
+        if (!is_ours(*at) && !words_list_has(given, *at)) {
             changes[count++] = *at;
         }
     }
@@ -183,8 +175,9 @@ static bool greet(void *context, struct shim_greeting greeting)
         words[0] != NULL && words[1] != NULL && words[2] != NULL && strcmp(words[1], "-m") == 0;
     const bool is_child_of_tool =
         !is_root && is_named(SHIM_PROJECT_TOOLS, subprocess_name(probe->pool, greeting.parent));
-    const bool is_query = is_child_of_tool && (!is_alone(probe, greeting.process) ||
-                                               (greeting.is_python != 0 && list_has(words, "-c")));
+    const bool is_query =
+        is_child_of_tool && (!is_alone(probe, greeting.process) ||
+                             (greeting.is_python != 0 && words_list_has(words, "-c")));
     if (is_query ||
         is_named("env " FORWARDERS " " SHIM_PROJECT_TOOLS, is_module ? words[2] : name)) {
         return true;
@@ -202,7 +195,7 @@ static bool greet(void *context, struct shim_greeting greeting)
         take_python(probe, greeting.process, words);
         return false;
     }
-    if (greeting.is_python != 0 && !list_has(words, "-c")) {
+    if (greeting.is_python != 0 && !words_list_has(words, "-c")) {
         repeat_because(probe, "starts Python without exec");
         return false;
     }
@@ -274,7 +267,7 @@ void launcher_resolve(struct worker_command *command, struct text_pool *pool)
     }
     if (target.repeated_because_or_null != NULL ||
         engine_variable("SINKPROOF_NO_FORK")[0] != '\0' ||
-        (target.file_or_null != NULL && list_has(target.variables, "SINKPROOF_NO_FORK=1"))) {
+        (target.file_or_null != NULL && words_list_has(target.variables, "SINKPROOF_NO_FORK=1"))) {
         target.is_forked = false;
         target.file_or_null = NULL;
     }

@@ -237,6 +237,11 @@ static inline struct bytes frame_from(struct bytes all, size_t offset)
 /* The offset of the first occurrence, whatever its case; text.size if there is none. */
 size_t frame_find(struct bytes text, const char *word);
 
+static inline bool frame_has(struct bytes text, const char *word)
+{
+    return frame_find(text, word) < text.size;
+}
+
 /* With each occurrence replaced, whatever its case. */
 struct bytes
 frame_replace(struct text_pool *pool, struct bytes text, const char *old, const char *new);

@@ -1,13 +1,9 @@
 #include "models/wire/frames/sql_settings.h"
 
 #include "models/postgres/tokens.h"
+#include "models/wire/frames/protocol.h"
 
 #include <ctype.h>
-
-static bool has(struct bytes text, const char *word)
-{
-    return frame_find(text, word) < text.size;
-}
 
 /* A NUL counts as one of them. */
 static struct bytes after_any(struct bytes text, const char *characters)
@@ -74,10 +70,10 @@ static void assign(struct sql_settings *settings, struct bytes text)
 {
     sql_settings_read_limit(text, "lock_timeout", MS(1), &settings->lock_timeout);
     sql_settings_read_limit(text, "statement_timeout", MS(1), &settings->statement_timeout);
-    if (has(text, "isolation")) {
-        settings->isolation = has(text, "serializable") ? ISOLATION_SERIALIZABLE
-                              : has(text, "repeatable") ? ISOLATION_REPEATABLE_READ
-                                                        : ISOLATION_READ_COMMITTED;
+    if (frame_has(text, "isolation")) {
+        settings->isolation = frame_has(text, "serializable") ? ISOLATION_SERIALIZABLE
+                              : frame_has(text, "repeatable") ? ISOLATION_REPEATABLE_READ
+                                                              : ISOLATION_READ_COMMITTED;
     }
 }
 
@@ -106,8 +102,8 @@ static bool see_statement(struct dialogue *dialogue, struct bytes text)
         reset(&dialogue->session_settings, dialogue->login_settings, text);
         return false;
     }
-    const bool is_function = frame_skip_words(&text, "select") && has(text, "set_config");
-    const bool is_local = is_function ? has(text, "true")
+    const bool is_function = frame_skip_words(&text, "select") && frame_has(text, "set_config");
+    const bool is_local = is_function ? frame_has(text, "true")
                                       : frame_skip_words(&text, "set local") ||
                                             frame_skip_words(&text, "set transaction") ||
                                             frame_skip_words(&text, "begin") ||
@@ -119,7 +115,7 @@ static bool see_statement(struct dialogue *dialogue, struct bytes text)
     if (!is_local) {
         assign(&dialogue->session_settings, text);
     }
-    return is_local && (has(text, "_timeout") || has(text, "isolation"));
+    return is_local && (frame_has(text, "_timeout") || frame_has(text, "isolation"));
 }
 
 bool sql_settings_see(struct dialogue *dialogue, struct bytes statements)

@@ -22,15 +22,10 @@
 
 /* --- addresses --------------------------------------------------------------------------------- */
 
-static bool has_text(struct bytes text, const char *part)
-{
-    return frame_find(text, part) < text.size;
-}
-
 bool s3_is_addressed(struct s3_address address)
 {
-    return has_text(address.authorization, "/s3/aws4_request") ||
-           has_text(bytes_of_text(address.target), "%2Fs3%2Faws4_request") ||
+    return frame_has(address.authorization, "/s3/aws4_request") ||
+           frame_has(bytes_of_text(address.target), "%2Fs3%2Faws4_request") ||
            fnmatch("s3[.-]*amazonaws.com*", address.host, 0) == 0 ||
            fnmatch("*.s3[.-]*amazonaws.com*", address.host, 0) == 0;
 }
@@ -456,9 +451,9 @@ static bool fits(const struct route_of_s3 *route, const struct reading *reading)
 /* To ignore one of these would give a wrong answer. */
 static bool has_unserved_header(const struct http_request *request)
 {
-    return has_text(request->headers, "modified-since:") ||
-           has_text(request->headers, "x-amz-copy-source-if-none-match:") ||
-           has_text(request->headers, "x-amz-write-offset-bytes:");
+    return frame_has(request->headers, "modified-since:") ||
+           frame_has(request->headers, "x-amz-copy-source-if-none-match:") ||
+           frame_has(request->headers, "x-amz-write-offset-bytes:");
 }
 
 struct s3_call s3_request(struct text_pool *scratch, const struct http_request *request)

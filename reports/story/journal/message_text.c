@@ -7,6 +7,7 @@
 #include "sim/core/reading.h"
 #include "sim/os/words.h"
 #include "sinks/base/digest.h"
+#include "sinks/port/fields.h"
 
 #include <ctype.h>
 #include <inttypes.h>
@@ -227,16 +228,6 @@ static void add_sized(struct printer *printer,
     }
 }
 
-static const struct port_field *field_of(const struct port_message *message, uint64_t number)
-{
-    for (uint16_t i = 0; i < message->field_count; i++) {
-        if (message->fields[i].number == number) {
-            return &message->fields[i];
-        }
-    }
-    return NULL;
-}
-
 static const char *
 label_of(const struct printer *printer, const struct frame *frame, const struct port_field *field)
 {
@@ -280,7 +271,7 @@ static void read_field(struct printer *printer, struct frame *frame)
                             : wire == WIRE_FIXED32 ? byte_reader_u32_le(reader)
                                                    : byte_reader_varint(reader);
     const struct bytes value = byte_reader_bytes(reader, wire == WIRE_SIZED ? (size_t)number : 0);
-    const struct port_field *field = field_of(frame->message, tag >> 3);
+    const struct port_field *field = field_by_number(frame->message, tag >> 3);
     const char *label = field == NULL ? NULL : label_of(printer, frame, field);
     if (field != NULL) {
         add_amounts(printer, field, number, value);

@@ -8,6 +8,7 @@
 #include "scenarios/read/text_file.h"
 #include "sim/os/duration.h"
 #include "sim/os/seeds.h"
+#include "sim/os/words.h"
 
 #include <jansson.h>
 
@@ -288,11 +289,6 @@ static void translate_checkpoints(struct translation *work)
     translate_barriers(work);
 }
 
-static bool starts_with(const char *text, const char *prefix)
-{
-    return strncmp(text, prefix, strlen(prefix)) == 0;
-}
-
 /* Exponential delay is Flink's default, so its keys apply without a type. */
 static const struct flink_entry *find_strategy(const struct translation *work)
 {
@@ -300,7 +296,7 @@ static const struct flink_entry *find_strategy(const struct translation *work)
         find_renamed(work, "restart-strategy.type", "restart-strategy");
     for (const struct flink_entry *entry = work->last; type == NULL && entry != NULL;
          entry = entry->previous) {
-        if (starts_with(entry->key, EXPONENTIAL) && find(work, entry->key) != NULL) {
+        if (words_start_with(entry->key, EXPONENTIAL) && find(work, entry->key) != NULL) {
             type = find_or_default(work, "restart-strategy.type", "exponential-delay");
         }
     }
@@ -361,7 +357,7 @@ static void report_unused(struct translation *work)
         "execution.checkpoint", "restart-strategy", "parallelism", "jobmanager.execution.failover"};
     for (const struct flink_entry *entry = work->last; entry != NULL; entry = entry->previous) {
         for (size_t i = 0; i < ARRAY_COUNT(related); i++) {
-            if (starts_with(entry->key, related[i]) &&
+            if (words_start_with(entry->key, related[i]) &&
                 (entry->is_after_job || json_object_get(work->reported, entry->key) == NULL)) {
                 (void)fprintf(work->report,
                               "  not used: %s (%s%s)\n",

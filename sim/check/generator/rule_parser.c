@@ -2,6 +2,7 @@
  * a misspelt rule would otherwise do nothing. */
 #include "scenarios/read/services/catalogue.h"
 #include "sim/check/generator/rule_terms.h"
+#include "sim/os/words.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -39,11 +40,6 @@ static uint32_t cut_number(char *text, char bracket)
     return number == NULL ? 0 : (uint32_t)strtoul(number, NULL, 10);
 }
 
-static bool starts_with(const char *text, const char *prefix)
-{
-    return strncmp(text, prefix, strlen(prefix)) == 0;
-}
-
 static bool has_option(const struct sink_option *options, size_t count, const char *key)
 {
     for (size_t i = 0; i < count; i++) {
@@ -65,10 +61,10 @@ static bool is_option_of_service(const struct settings *settings, const char *ke
 static bool may_be_absent(const struct settings *settings, const char *path)
 {
     const char *rest = strchr(path, '.');
-    if (starts_with(path, "option.") || starts_with(path, "next.")) {
+    if (words_start_with(path, "option.") || words_start_with(path, "next.")) {
         return is_option_of_service(settings, rest + 1);
     }
-    const char *key = starts_with(path, "model.") ? strchr(rest + 1, '.') : NULL;
+    const char *key = words_start_with(path, "model.") ? strchr(rest + 1, '.') : NULL;
     const struct model_type *model =
         key == NULL
             ? NULL
@@ -85,14 +81,6 @@ static bool find_setting(struct settings *settings, const char *path, uint32_t *
     return *index != SETTING_NONE || may_be_absent(settings, path);
 }
 
-static bool is_among(const char *const *names, const char *text)
-{
-    while (*names != NULL && strcmp(*names, text) != 0) {
-        names++;
-    }
-    return *names != NULL;
-}
-
 /* Whether some sink of the service could have this value of an enum or a trait. */
 static bool
 is_known_name(const struct settings *settings, const struct setting *setting, const char *text)
@@ -106,7 +94,7 @@ is_known_name(const struct settings *settings, const struct setting *setting, co
     if (strcmp(setting->path, "sink.type") == 0) {
         return catalogue_sink(bytes_of_text(text)) != NULL;
     }
-    if (setting->names_or_null == NULL || is_among(setting->names_or_null, text)) {
+    if (setting->names_or_null == NULL || words_list_has(setting->names_or_null, text)) {
         return true;
     }
     for (size_t i = 0; i < catalogue_sink_count && setting->place == SETTING_OPTION; i++) {
@@ -115,7 +103,7 @@ is_known_name(const struct settings *settings, const struct setting *setting, co
             const struct sink_option *option = &sink->options[k];
             if (sink->service == settings->sink->service && option->type == SINK_OPTION_ENUM &&
                 strcmp(option->key, setting->path + strlen("option.")) == 0 &&
-                is_among(option->names, text)) {
+                words_list_has(option->names, text)) {
                 return true;
             }
         }
@@ -186,7 +174,7 @@ static char *parse_operator(char *text, bool is_when, struct term *term)
     };
     for (; *text != '\0'; text++) {
         for (size_t i = 0; i < ARRAY_COUNT(signs); i++) {
-            if (starts_with(text, signs[i].sign)) {
+            if (words_start_with(text, signs[i].sign)) {
                 *text = '\0';
                 term->is_required = i == 0;
                 term->operation = is_when ? signs[i].in_when : signs[i].in_set;

@@ -2,6 +2,7 @@
 
 #include "sim/os/files.h"
 #include "sim/os/seeds.h"
+#include "sim/os/words.h"
 #include "sim/sweep/session.h"
 
 #include <inttypes.h>
@@ -20,19 +21,6 @@ static struct bytes next_line(struct bytes *rest)
     return line;
 }
 
-static struct bytes trimmed(struct bytes text)
-{
-    while (text.size > 0 && (text.data[0] == ' ' || text.data[0] == '\t')) {
-        text.data++;
-        text.size--;
-    }
-    while (text.size > 0 && (text.data[text.size - 1] == ' ' || text.data[text.size - 1] == '\t' ||
-                             text.data[text.size - 1] == '\r')) {
-        text.size--;
-    }
-    return text;
-}
-
 /* "SCENARIO ORACLE". */
 static bool take_also(struct text_pool *texts, const char *value, struct mutant_alsos *alsos)
 {
@@ -43,7 +31,7 @@ static bool take_also(struct text_pool *texts, const char *value, struct mutant_
     const size_t size = (size_t)(space - value);
     alsos->items[alsos->count++] = (struct mutant_also){
         .scenario = text_copy(texts, (struct bytes){(const uint8_t *)value, size}),
-        .oracle = text_copy(texts, trimmed(bytes_of_text(space))),
+        .oracle = text_copy(texts, words_trim(bytes_of_text(space))),
     };
     return true;
 }
@@ -59,9 +47,9 @@ static const char *take_line(struct text_pool *texts,
         return NULL; /* prose */
     }
     const size_t key_size = (size_t)(colon - line.data);
-    const char *key = text_copy(texts, trimmed((struct bytes){line.data, key_size}));
+    const char *key = text_copy(texts, words_trim((struct bytes){line.data, key_size}));
     const char *value =
-        text_copy(texts, trimmed((struct bytes){colon + 1, line.size - key_size - 1}));
+        text_copy(texts, words_trim((struct bytes){colon + 1, line.size - key_size - 1}));
     if (strcmp(key, "mechanism") == 0) {
         mutant->mechanism = value;
     } else if (strcmp(key, "scenario") == 0) {
@@ -186,7 +174,7 @@ enum err mutant_parse(struct text_pool *texts,
         struct bytes line = next_line(&rest);
         line.data++;
         line.size--;
-        const char *complaint = take_line(texts, trimmed(line), mutant, alsos);
+        const char *complaint = take_line(texts, words_trim(line), mutant, alsos);
         if (complaint != NULL) {
             return reject(mutant, complaint, message);
         }

@@ -1,5 +1,6 @@
 #include "sim/claims/plots/gate_plots.h"
 
+#include "reports/gate.h"
 #include "sim/claims/plots/plot_points.h"
 #include "sinks/base/units.h"
 
@@ -22,17 +23,6 @@ static bool is_in(const struct cut *cut, const struct report_gate_cell *cell)
            cell->parallelism == cut->parallelism &&
            (cut->concurrency == 0 || cell->concurrency == cut->concurrency) &&
            (cut->interval_s == 0 || cell->interval_s == cut->interval_s);
-}
-
-/* The arm of a side, or NULL. */
-static const struct report_gate_arm *arm_of(const struct report_gate_cell *cell, const char *side)
-{
-    for (size_t i = 0; i < cell->arm_count; i++) {
-        if (strcmp(cell->arms[i].side, side) == 0) {
-            return &cell->arms[i];
-        }
-    }
-    return NULL;
 }
 
 static const char *
@@ -69,8 +59,8 @@ static void draw_latency(struct plotting *plotting,
     const struct cut cut = {first->payload_bytes, last->parallelism, last->concurrency, 0};
     for (size_t i = 0; i < candidate->cell_count; i++) {
         const struct report_gate_cell *cell = &candidate->cells[i];
-        const struct report_gate_arm *baseline = arm_of(cell, "baseline");
-        const struct report_gate_arm *mine = arm_of(cell, "candidate");
+        const struct report_gate_arm *baseline = report_gate_arm_of(cell, "baseline");
+        const struct report_gate_arm *mine = report_gate_arm_of(cell, "candidate");
         if (!is_in(&cut, cell) || strcmp(cell->keys, first->keys) != 0 || baseline == NULL ||
             mine == NULL) {
             continue;
@@ -133,7 +123,7 @@ static void draw_throughput(struct plotting *plotting,
     for (size_t k = 0; k < SERIES_MAX; k++) {
         for (size_t i = 0; i < candidate->cell_count; i++) {
             const struct report_gate_cell *cell = &candidate->cells[i];
-            const struct report_gate_arm *arm = arm_of(cell, kinds[k].side);
+            const struct report_gate_arm *arm = report_gate_arm_of(cell, kinds[k].side);
             if (is_in(&cut, cell) && strcmp(cell->keys, kinds[k].keys) == 0 && arm != NULL) {
                 points_add(&points[k], cell->concurrency, arm->throughput);
             }

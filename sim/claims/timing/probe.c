@@ -5,6 +5,7 @@
 #include "sim/core/ledger/oracle_set.h"
 #include "sim/run/reproducer.h"
 #include "sim/sweep/failures.h"
+#include "sim/sweep/summary.h"
 
 /* --- runs ---------------------------------------------------------------------------------------- */
 
@@ -15,15 +16,6 @@ struct probing {
     struct timing_shown *shown;
     uint64_t broken_anyway; /* oracles that the calm run breaks, or what only comes before */
 };
-
-static uint64_t broken_in(const struct result *result)
-{
-    uint64_t bits = 0;
-    for (uint32_t i = 0; i < result->finding_count; i++) {
-        bits |= UINT64_C(1) << result->findings[i].oracle;
-    }
-    return bits;
-}
 
 static void show(struct probing *probing, const struct result_finding *found)
 {
@@ -112,7 +104,8 @@ static void search_worst(struct probing *probing,
         if (try_run(probing, &request, is_alone ? UINT64_MAX : probing->broken_anyway)) {
             return;
         }
-        probing->broken_anyway |= is_alone ? broken_in(reproducer_result(probing->reproducer)) : 0;
+        probing->broken_anyway |=
+            is_alone ? summary_broken_oracles(reproducer_result(probing->reproducer)) : 0;
         is_left = worst_next(&worst);
     }
     probing->shown->all_tried = !is_left;
@@ -130,7 +123,7 @@ static void search(struct probing *probing, enum timing_shape shape, uint32_t ru
         return;
     }
     const struct result *result = reproducer_result(probing->reproducer);
-    probing->broken_anyway = broken_in(result);
+    probing->broken_anyway = summary_broken_oracles(result);
     if (result->finding_count > 0) {
         probing->shown->anyway = oracle_types[result->findings[0].oracle]->name;
     }

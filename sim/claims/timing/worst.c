@@ -1,5 +1,7 @@
 #include "sim/claims/timing/worst.h"
 
+#include "sim/check/checklist/script.h"
+
 #include <string.h>
 
 #define WAY_COUNT 5u
@@ -19,17 +21,6 @@ static const struct {
 static bool is_named(const struct choice_site *site, const char *name)
 {
     return strcmp(site->name, name) == 0;
-}
-
-/* The offered outcome of a name, or 0. */
-static uint32_t outcome_named(const struct choice_site *site, uint32_t mask, const char *name)
-{
-    for (uint32_t i = 1; i < site->outcome_count; i++) {
-        if ((mask >> i & 1) != 0 && strcmp(site->outcomes[i].name, name) == 0) {
-            return i;
-        }
-    }
-    return 0;
 }
 
 static uint32_t outcome_of_kind(const struct choice_site *site, uint32_t mask, uint8_t kind)
@@ -62,7 +53,7 @@ static uint32_t
 pick_retries(struct worst *worst, const struct choice_site *site, lane who, uint32_t mask)
 {
     if (worst->has_happened && who == worst->lost_on && is_named(site, "engine.timer")) {
-        return outcome_named(site, mask, "latest");
+        return script_outcome(site, mask, "latest");
     }
     const uint32_t lost = outcome_of_kind(site, mask, FAULT_REQUEST_LOST);
     const nanos now = worst->now(worst->now_context);
@@ -89,7 +80,7 @@ pick_clock(struct worst *worst, const struct choice_site *site, lane who, uint32
     const uint32_t bit = UINT32_C(1) << lane_index_of(who) % 32;
     const bool is_first = (worst->clocks & bit) == 0;
     worst->clocks |= bit;
-    return outcome_named(site, mask, is_first ? ways[worst->way].first : ways[worst->way].later);
+    return script_outcome(site, mask, is_first ? ways[worst->way].first : ways[worst->way].later);
 }
 
 uint32_t

@@ -2,6 +2,7 @@
 #include "sim/worker/private_files/sockets.h"
 
 #include "sim/os/buffer.h"
+#include "sim/os/words.h"
 #include "sim/worker/private_files/copy.h"
 #include "sim/worker/private_files/mounts.h"
 
@@ -47,14 +48,6 @@ static bool has_inside(const char *folder, const char *const *paths, const char 
     return *paths != NULL;
 }
 
-static bool is_listed(const char *folder, const char *const *paths)
-{
-    while (*paths != NULL && strcmp(*paths, folder) != 0) {
-        paths++;
-    }
-    return *paths != NULL;
-}
-
 /* Without an upper layer, it is read-only and needs two lower ones. */
 static bool overlay(const struct hider *hider, const char *folder)
 {
@@ -82,7 +75,7 @@ static bool hide_folder(const struct hider *hider, const char *folder)
         (path_is_within(folder, "/dev") && !path_is_within(folder, "/dev/shm"))) {
         return false;
     }
-    if (!is_listed(folder, hiding->views)) {
+    if (!words_list_has(hiding->views, folder)) {
         return !has_inside(folder, hiding->views, hiding->shared) &&
                !path_is_within(hiding->shared, folder) && overlay(hider, folder);
     }
