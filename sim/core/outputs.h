@@ -25,10 +25,11 @@ struct outputs {
     uint32_t letter_services;  /* of a worker: bit per service where any other resource is one */
     /* The record that a dead letter is about, in whatever form it has; 0 if none. */
     record_id (*letter_of)(const struct outputs *outputs, struct bytes value);
-    const char *key_field; /* for letter_of */
-    bool stops_at_bad;     /* a record that the serializer refuses may end the job */
-    bool may_stop;         /* so may one that the service rejects */
-    bool may_retry;        /* also by being sent again and again */
+    const char *key_field;
+    const struct bytes *keys_or_null; /* of the records, if there is a dead-letter topic */
+    bool stops_at_bad;                /* a record that the serializer refuses may end the job */
+    bool may_stop;                    /* so may one that the service rejects */
+    bool may_retry;                   /* also by being sent again and again */
     /* A server has no source log, and sorts its journal out afterwards. It sets only these two, and
      * letter_topic. */
     bool (*rejects_or_null)(void *context, struct bytes resource, struct bytes value);

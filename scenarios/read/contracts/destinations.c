@@ -7,6 +7,8 @@
 #include "sim/os/words.h"
 #include "sinks/base/digest.h"
 
+#include <string.h>
+
 /* --- what a stored value is -------------------------------------------------------------------- */
 
 /* Applies the contract to a value before the recogniser sees it. */
@@ -132,16 +134,33 @@ static enum err add_screen(struct build *build, const struct hosted_type *type)
 static record_id letter_of(const struct outputs *outputs, struct bytes value)
 {
     const struct source_log *log = outputs->log;
-    struct text_pool scratch = {0};
     struct letter_search search = {.letter = value};
+    CHECK(outputs->keys_or_null != NULL);
     for (uint32_t i = 0; i < log->record_count; i++) {
-        const struct source_record *record = &log->records[i];
-        const struct bytes key =
-            service_json_key(&scratch, record->record.value, outputs->key_field);
-        letters_consider(&search, i + 1, key, record->traits != 0);
+        letters_consider(&search, i + 1, outputs->keys_or_null[i], log->records[i].traits != 0);
     }
-    text_pool_fini(&scratch);
     return search.record;
+}
+
+/* Each letter is compared with all keys, so they are parsed only once. False without memory. */
+static bool keep_keys(struct scenario_store *memory, struct outputs *outputs)
+{
+    const struct source_log *log = outputs->log;
+    struct bytes *keys = scenario_take(memory, (log->record_count + 1) * sizeof(*keys));
+    outputs->keys_or_null = keys;
+    bool has_memory = keys != NULL;
+    for (uint32_t i = 0; has_memory && i < log->record_count; i++) {
+        struct text_pool scratch = {0};
+        const struct bytes key =
+            service_json_key(&scratch, log->records[i].record.value, outputs->key_field);
+        uint8_t *copy = scenario_take(memory, key.size + 1);
+        has_memory = copy != NULL;
+        if (has_memory && key.size > 0) {
+            keys[i] = (struct bytes){memcpy(copy, key.data, key.size), key.size};
+        }
+        text_pool_fini(&scratch);
+    }
+    return has_memory;
 }
 
 /* --- models ------------------------------------------------------------------------------------ */
@@ -248,6 +267,9 @@ enum err hosted_destinations_attach(struct build *build,
         .may_stop = may_stop,
         .may_retry = may_stop && declared->policy == POLICY_UNDECLARED,
     };
+    if (outputs->letter_topic.size > 0 && !keep_keys(build->reader->memory, outputs)) {
+        return reader_out_of_memory(build->reader);
+    }
     build->config->outputs_or_null = outputs;
     build->config->link.failures.catalogue_or_null = &failure_catalogue;
     build->config->link.failures.may_blame_rows = hosted_keeps_rejected_rows(type);

@@ -1,5 +1,7 @@
 #include "scenarios/read/records/letters.h"
 
+#include "sim/os/words.h"
+
 #include <ctype.h>
 
 static bool splits_number(struct bytes text, size_t at)
@@ -9,9 +11,8 @@ static bool splits_number(struct bytes text, size_t at)
 
 static bool contains(struct bytes text, struct bytes key)
 {
-    for (size_t at = 0; at + key.size <= text.size; at++) {
-        if (bytes_equal(key, (struct bytes){text.data + at, key.size}) &&
-            !splits_number(text, at) && !splits_number(text, at + key.size)) {
+    for (size_t at = words_find(text, key, 0); at < text.size; at = words_find(text, key, at + 1)) {
+        if (!splits_number(text, at) && !splits_number(text, at + key.size)) {
             return true;
         }
     }
