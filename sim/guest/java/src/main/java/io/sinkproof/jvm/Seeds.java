@@ -5,7 +5,9 @@ import java.io.DataInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ForkJoinWorkerThread;
@@ -16,8 +18,7 @@ import java.util.concurrent.ForkJoinWorkerThread;
  * the draws of the sink.
  */
 public final class Seeds {
-  private static final StackWalker STACK =
-      StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+  private static final StackWalker STACK = walkerOfClasses();
   private static final long MULTIPLIER = 0xD1342543DE82EF95L;
   private static final ThreadLocal<Sequences> REPEATED = new ThreadLocal<>();
   private static final ThreadLocal<ThreadDraws> THREAD_DRAWS = new ThreadLocal<>();
@@ -26,6 +27,16 @@ public final class Seeds {
   private static volatile Sequences current = new Sequences(0);
 
   private Seeds() {}
+
+  /** From Java 22 on, a walker can leave out the methods, which cost most. */
+  private static StackWalker walkerOfClasses() {
+    Set<StackWalker.Option> options = new HashSet<>();
+    options.add(StackWalker.Option.RETAIN_CLASS_REFERENCE);
+    if (Runtime.version().feature() >= 22) {
+      options.add(StackWalker.Option.valueOf("DROP_METHOD_INFO"));
+    }
+    return StackWalker.getInstance(options);
+  }
 
   public static void restart(long seed) {
     current = new Sequences(seed);
