@@ -94,7 +94,7 @@ struct options {
     const char *costs;
     const char *cell;
     nanos hosted_hang_after;                   /* set by hosted_adjust */
-    struct spares *spares_or_null;             /* set by sql_job_check */
+    struct spares *spares_or_null;             /* JVMs that checks share */
     const struct worker_flags *worker_or_null; /* set by worker_flags_take */
     const char *without;
     const char *classpath;

@@ -140,10 +140,7 @@ static enum status check_sinks(const struct options *options, sql_checker *check
     for (size_t i = 0; i < listing.sink_count; i++) {
         const struct sql_sink *sink = &listing.sinks[i];
         struct options own = storing > 1 ? options_of(&texts, options, sink->table) : *options;
-        if (sink->needs_tls) {
-            own.given[OPTION_TLS] = true;
-            own.spares_or_null = NULL; /* they do not trust this check's authority */
-        }
+        own.given[OPTION_TLS] |= sink->needs_tls;
         if (own.duration > 0 && !sink->discards && storing > 1) { /* the sinks share --for */
             const nanos share = own.duration / storing + 1;
             const uint64_t due_ms = started_ms + checked * (share / NANOS_PER_MS);
@@ -178,18 +175,17 @@ static enum status check_sinks(const struct options *options, sql_checker *check
     return status;
 }
 
-/* Lines of code are counted for each process, and the certificates of --tls are made for each check. */
+/* The lines of a published connector say little, and counting them slows each run. */
 enum status sql_job_check(const struct options *options, sql_checker *check)
 {
     struct options own = *options;
-    if (options->coverage == NULL && options->base == NULL && options->service == NULL &&
-        options->upgrade_from == NULL && options->upgrade_classpath == NULL &&
-        !options->given[OPTION_TLS] && !options->given[OPTION_DEBUG_PORT]) {
-        own.given[OPTION_NO_COVERAGE] = true;
-        interrupt_bound();
-        own.spares_or_null = spares_create();
-    }
+    own.given[OPTION_NO_COVERAGE] |= options->coverage == NULL && options->base == NULL &&
+                                     options->service == NULL && options->upgrade_from == NULL &&
+                                     options->upgrade_classpath == NULL &&
+                                     !options->given[OPTION_TLS];
+    struct spares *spares = options->spares_or_null == NULL ? spares_create() : NULL;
+    own.spares_or_null = spares != NULL ? spares : options->spares_or_null;
     const enum status status = check_sinks(&own, check);
-    spares_destroy(own.spares_or_null);
+    spares_destroy(spares);
     return status;
 }

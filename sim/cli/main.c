@@ -388,6 +388,7 @@ static enum status run_command(const struct command *command, const struct comma
     masking_add_arguments(options.sets, options.set_count);
     masking_add_arguments(options.defines, options.define_count);
     options.program = line->program;
+    options.spares_or_null = line->spares_or_null;
     options.check_name_or_null = line->project.check_name_or_null;
     options.check_names_or_null = line->project.check_names;
     options.check_selection_or_null = line->project.selection;

@@ -8,6 +8,7 @@
 #include "sim/os/interrupt.h"
 #include "sim/os/out_folder.h"
 #include "sim/os/words.h"
+#include "sim/process/child/spares.h"
 
 #include <string.h>
 
@@ -166,9 +167,13 @@ static bool has_enough(const struct request *request)
     return request->ledger_or_null->has_failed && stop_at != NULL && strcmp(stop_at, "any") == 0;
 }
 
+static bool are_several(const struct request *request)
+{
+    return request->name_count != 1 && request->checks->next != NULL;
+}
+
 static enum status run_selected(const struct request *request, command_runner *run)
 {
-    const bool are_several = request->name_count != 1 && request->checks->next != NULL;
     enum status all = STATUS_OK;
     const char *summary = "";
     for (const struct project_check *check = request->checks; check != NULL; check = check->next) {
@@ -177,7 +182,7 @@ static enum status run_selected(const struct request *request, command_runner *r
         }
         const char *result = "not run";
         if (!interrupt_is_pending() && !has_enough(request)) {
-            if (are_several) {
+            if (are_several(request)) {
                 (void)printf("%s== %s ==\n", summary[0] == '\0' ? "" : "\n", check->name);
                 (void)fflush(stdout);
             }
@@ -191,7 +196,7 @@ static enum status run_selected(const struct request *request, command_runner *r
         }
         summary = text_format(request->texts, "%s  %s: %s\n", summary, check->name, result);
     }
-    if (are_several) {
+    if (are_several(request)) {
         (void)printf("\nChecks:\n%s", summary);
     }
     return all;
@@ -224,8 +229,10 @@ static enum status run_request(struct request *request, command_runner *run)
     }
     request->ledger_or_null = text_memory(request->texts, 1, sizeof *request->ledger_or_null);
     change_ledger_init(request->ledger_or_null);
+    request->spares_or_null = are_several(request) ? spares_create() : NULL;
     enum status status = plan_checks(request, run);
     status = status == STATUS_OK ? run_selected(request, run) : status;
+    spares_destroy(request->spares_or_null);
     change_ledger_fini(request->ledger_or_null);
     return status;
 }

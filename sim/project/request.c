@@ -178,7 +178,8 @@ enum status request_run(const struct request *request,
                                    .words = (const char **)(void *)words->data,
                                    .count = BUFFER_COUNT(words, const char *),
                                    .project = project_of(request, check),
-                                   .ledger_or_null = request->ledger_or_null});
+                                   .ledger_or_null = request->ledger_or_null,
+                                   .spares_or_null = request->spares_or_null});
     (void)set_variables(request->texts, undo);
     (void)fflush(stdout);
     return status;

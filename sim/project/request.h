@@ -21,6 +21,7 @@ struct command_line {
     size_t count;
     struct project_origin project;
     struct change_ledger *ledger_or_null; /* of the checks that have --base */
+    struct spares *spares_or_null;        /* of several checks */
 };
 
 typedef enum status command_runner(const struct command_line *line);
@@ -35,6 +36,7 @@ struct request {
     size_t own_count; /* of the words before a "--" */
     const struct project_check *checks;
     struct change_ledger *ledger_or_null;
+    struct spares *spares_or_null;
 };
 
 /* Fill in what the line has. False if it has a mistake, which the parser will report. */

@@ -52,12 +52,18 @@ static void stop(struct hosted *hosted)
     buffer_fini(&hosted->endpoints);
 }
 
+void hosted_lend_child(struct hosted *hosted)
+{
+    if (hosted->launch.spares_or_null != NULL && !hosted_has_failed(hosted) &&
+        !hosted->is_spoiled && !hosted->is_worn && hosted->run.world == NULL) {
+        spares_give_back(&hosted->child, &hosted->launch);
+        sides_give_back(hosted);
+    }
+}
+
 static void release(struct hosted *hosted)
 {
-    if (!hosted_has_failed(hosted) && !hosted->is_spoiled && !hosted->is_worn &&
-        hosted->run.world == NULL) {
-        spares_give_back(&hosted->child, &hosted->launch);
-    }
+    hosted_lend_child(hosted);
     real_server_detach(hosted);
     user_reader_detach(hosted);
     decoder_detach(&hosted->type.terms);
@@ -84,6 +90,7 @@ static json_t *start(struct hosted *hosted)
     if (hello != NULL) {
         sides_start(hosted);
     }
+    hosted->wants_cold = false;
     return hello;
 }
 
@@ -106,7 +113,10 @@ void hosted_ensure_started(struct hosted *hosted)
 
 void hosted_want_fresh_child(struct hosted *hosted)
 {
-    hosted->is_worn |= hosted->has_run && hosted->worker_or_null == NULL;
+    const bool is_fresh = guest_is_own(&hosted->child) && !hosted->has_run &&
+                          !hosted->child.was_kept && !sides_were_kept(hosted);
+    hosted->wants_cold = !is_fresh && hosted->worker_or_null == NULL;
+    hosted->is_worn |= hosted->wants_cold;
 }
 
 static void begin(void *context, struct world *world)
@@ -307,10 +317,11 @@ static enum status describe(struct hosted *hosted, const struct options *options
         return STATUS_USAGE;
     }
     const bool repeats = hosted->board->sample_capacity > 0;
-    if (!repeats && hosted->launch.spares_or_null != NULL) {
-        spares_give_back(&hosted->child, &hosted->launch);
+    if (!repeats) {
+        hosted_lend_child(hosted);
     }
-    spares_stock(&hosted->launch, repeats);
+    spares_stock(&hosted->launch, options->jobs, repeats);
+    sides_stock(hosted, repeats);
     user_reader_attach(hosted);
     decoder_attach(&hosted->type.terms, &hosted->launch, hosted->hang_after);
     const struct hosted_abilities *can = hosted->type.can;
@@ -357,10 +368,23 @@ try_open(const struct options *options, bool *needs_real_time, struct hosted **h
     return status;
 }
 
+void hosted_stock_spare(const struct options *options)
+{
+    struct text_pool texts = {0};
+    struct launch launch = {0};
+    if (launch_prepare(&texts, options, engine_of(options, options->sink), &launch) == NULL) {
+        spares_stock(&launch, 1, false);
+    }
+    launch_release(&launch);
+    text_pool_fini(&texts);
+}
+
 /* Behind a launcher, only a run shows that a worker's program is beyond virtual time. */
 enum status hosted_open(const struct options *options, struct hosted **hosted)
 {
     bool needs_real_time = false;
+    /* A worker's runs take over the processes and the network of this one. */
+    spares_clear(options->worker_or_null != NULL ? options->spares_or_null : NULL);
     enum status status = try_open(options, &needs_real_time, hosted);
     if (status != STATUS_OK && needs_real_time) {
         status = try_open(options, &needs_real_time, hosted);
@@ -376,9 +400,8 @@ void hosted_close(struct hosted *hosted)
     release(hosted);
     stop(hosted);
     sides_close(hosted);
-    temporary_folder_remove(&hosted->launch.folders);
+    launch_release(&hosted->launch);
     process_fini(&hosted->shared);
-    tls_destroy(hosted->launch.tls_or_null);
     board_destroy(hosted->board);
     text_pool_fini(&hosted->scratch);
     text_pool_fini(&hosted->texts);

@@ -7,6 +7,7 @@
 #include "sim/check/findings/last_findings.h"
 #include "sim/check/stages/stage.h"
 #include "sim/os/out_folder.h"
+#include "sim/process/child/spares.h"
 #include "sim/sweep/command.h"
 #include "sim/sweep/output.h"
 #include "sim/sweep/result_page.h"
@@ -159,6 +160,8 @@ enum status choice_run(struct options *options, options_adjuster *adjust)
         options->ledger_or_null = text_memory(&texts, 1, sizeof *options->ledger_or_null);
         change_ledger_init(options->ledger_or_null);
     }
+    struct spares *spares = options->spares_or_null == NULL ? spares_create() : NULL;
+    options->spares_or_null = spares != NULL ? spares : options->spares_or_null;
     struct change_ledger *ledger = options->ledger_or_null;
     ledger->adjust = adjust;
     ledger->has_more_tables = false;
@@ -177,6 +180,7 @@ enum status choice_run(struct options *options, options_adjuster *adjust)
     }
     change_fini(&ledger->change);
     change_fini(&ledger->removals_or_null->change);
+    spares_destroy(spares);
     if (is_alone) {
         change_ledger_fini(ledger);
     }

@@ -146,6 +146,7 @@ struct hosted {
     bool has_run;    /* the child has made a run */
     bool is_spoiled; /* the child's last run was given up, so the next needs a new child */
     bool is_worn;    /* the same, after a run that left too much behind */
+    bool wants_cold; /* the next child must not be a spare */
     struct process shared;
     struct processor processor;
     pid_t process; /* of sinkproof, which started the last child */

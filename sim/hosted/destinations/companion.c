@@ -105,7 +105,7 @@ const char *companion_start(struct companion *companion)
         return NULL;
     }
     guest_stop(&companion->child);
-    return spares_take(&companion->child, &companion->launch, companion->hang_after);
+    return spares_take(&companion->child, &companion->launch, companion->hang_after, false);
 }
 
 struct payload companion_ask(struct companion *companion, struct text_pool *pool, struct bytes line)
@@ -133,7 +133,7 @@ void companion_init(struct companion *companion,
 {
     *companion = (struct companion){.launch = *launch, .hang_after = hang_after};
     companion->launch.words = words_of(&companion->words, launch, entry);
-    spares_stock(&companion->launch, false);
+    spares_stock(&companion->launch, launch->jobs, false);
 }
 
 void companion_fini(struct companion *companion)

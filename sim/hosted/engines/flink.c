@@ -2,9 +2,18 @@
 #include "sim/hosted/engines/jvm.h"
 #include "sim/hosted/engines/sql.h"
 
+#include <string.h>
+
 static bool claims(const struct options *options, const char *name)
 {
     return options->classpath != NULL || sql_is_file(name);
+}
+
+/* The package of a class decides what counts as the sink's own code, so only its classes share a JVM. */
+static const char *spare_flag(struct text_pool *pool, const char *name)
+{
+    const char *end = sql_is_file(name) ? NULL : strrchr(name, '.');
+    return text_format(pool, "-Dsinkproof.spare=%.*s", end == NULL ? 0 : (int)(end - name), name);
 }
 
 static const char *
@@ -21,8 +30,17 @@ prepare(struct text_pool *pool, const struct options *options, struct engine_com
     if (sql_is_file(options->sink)) {
         engine_add(&command->variables, SQL_LOCALE);
     }
+    if (options->spares_or_null != NULL && !options->given[OPTION_DEBUG_PORT]) {
+        engine_add(&command->words, spare_flag(pool, options->sink));
+        command->load_or_null = json_pack("[o]", json_string_nocheck(options->sink));
+    }
     for (const char *const *at = sql_properties(pool, options); *at != NULL; at++) {
-        engine_add(&command->words, *at);
+        if (command->load_or_null != NULL &&
+            strncmp(*at, SQL_PROPERTY, strlen(SQL_PROPERTY)) == 0) {
+            (void)json_array_append_new(command->load_or_null, json_string_nocheck(*at));
+        } else {
+            engine_add(&command->words, *at);
+        }
     }
     engine_add(&command->words, engine_flink.entries.host);
     engine_add(&command->words, options->sink);

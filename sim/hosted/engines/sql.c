@@ -89,24 +89,21 @@ const char *const *sql_properties(struct text_pool *pool, const struct options *
         return words;
     }
     size_t count = 0;
-    words[count++] = "-Dsinkproof.sql.job";
+    words[count++] = SQL_PROPERTY "job";
     words[count++] = "-Duser.timezone=UTC"; /* in which JDBC and Parquet write timestamps */
     if (options->upgrade_from != NULL || options->upgrade_classpath != NULL) {
-        words[count++] = "-Dsinkproof.sql.upgrade";
-    }
-    if (options->spares_or_null != NULL) {
-        words[count++] = "-Dsinkproof.sql.awaits-load";
+        words[count++] = SQL_PROPERTY "upgrade";
     }
     for (size_t i = 0; i < options->define_count; i++) {
-        words[count++] = text_format(pool, "-Dsinkproof.sql.define.%s", options->defines[i]);
+        words[count++] = text_format(pool, SQL_PROPERTY "define.%s", options->defines[i]);
     }
     for (const struct flag *flag = flags.items; flag < flags.items + FLAG_COUNT; flag++) {
         if (flag->value_or_null != NULL) {
             words[count++] =
-                text_format(pool, "-Dsinkproof.sql.%s=%s", flag->name, flag->value_or_null);
+                text_format(pool, SQL_PROPERTY "%s=%s", flag->name, flag->value_or_null);
         }
     }
-    words[count] = options->given[OPTION_TLS] ? "-Dsinkproof.sql.tls" : NULL;
+    words[count] = options->given[OPTION_TLS] ? SQL_PROPERTY "tls" : NULL;
     return words;
 }
 

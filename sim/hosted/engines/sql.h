@@ -10,6 +10,9 @@
 /* Java decodes its arguments and the names of files by the locale. */
 #define SQL_LOCALE "LC_ALL=C.UTF-8"
 
+/* The start of each flag that tells the host about the job. */
+#define SQL_PROPERTY "-Dsinkproof.sql."
+
 /* Whether a name is that of a job: a file, a folder, or several of them with commas between. */
 bool sql_is_file(const char *name_or_null);
 

@@ -98,7 +98,7 @@ json_t *process_start(struct hosted *hosted, const struct launch *launch)
 {
     struct guest *child = &hosted->child;
     struct bytes line = {0};
-    const char *problem = spares_take(child, launch, hosted->hang_after);
+    const char *problem = spares_take(child, launch, hosted->hang_after, hosted->wants_cold);
     const int64_t until = child->time.monotonic + (int64_t)ROUNDS_DRAIN_TIME;
     for (;;) {
         const bool has_spoken = guest_listen(child);

@@ -9,11 +9,11 @@
 #include "sim/hosted/engines/engines.h"
 #include "sim/hosted/exchange/process.h"
 #include "sim/hosted/exchange/restart.h"
+#include "sim/process/child/spares.h"
 
 #include <string.h>
 
-#define CHANGES_MAX       2u
-#define COVERAGE_VARIABLE "SINKPROOF_COVERAGE"
+#define CHANGES_MAX 2u
 
 /* What struct hosted has of its child. */
 struct side {
@@ -111,19 +111,6 @@ static void use(struct hosted *hosted, bool old)
 
 /* --- starting and stopping --------------------------------------------------------------------- */
 
-/* The old side shares the certificates and the temporary folder. Its lines are not counted. */
-static const char *const *old_variables(struct text_pool *pool, const char *const *variables)
-{
-    size_t count = 0;
-    while (variables[count] != NULL) {
-        count++;
-    }
-    const char **all = text_memory(pool, count + 2, sizeof(*all));
-    memcpy(all, variables, count * sizeof(*all));
-    all[count] = COVERAGE_VARIABLE;
-    return all;
-}
-
 const char *sides_prepare(struct hosted *hosted, const struct options *options)
 {
     if (options->upgrade_from == NULL && options->upgrade_classpath == NULL) {
@@ -142,15 +129,14 @@ const char *sides_prepare(struct hosted *hosted, const struct options *options)
     }
     struct launch launch = {0};
     const char *problem = launch_prepare(pool, &old, hosted->launch.engine, &launch);
-    temporary_folder_remove(&launch.folders);
-    tls_destroy(launch.tls_or_null);
+    launch_release(&launch);
     if (problem != NULL) {
         return text_format(pool, "the old side: %s", problem);
     }
     struct sides *sides = text_memory(pool, 1, sizeof(*sides));
-    sides->old_launch = hosted->launch;
+    sides->old_launch = hosted->launch; /* with its certificates and temporary folder */
     sides->old_launch.words = launch.words;
-    sides->old_launch.variables = old_variables(pool, hosted->launch.variables);
+    sides->old_launch.load_line = launch.load_line;
     sides->changes = options->given[OPTION_ROLLBACK] ? CHANGES_MAX : 1;
     sides->waiting.name = text_format(pool, "%s (the old side)", old.sink);
     hosted->launch.sides_or_null = sides;
@@ -186,6 +172,25 @@ void sides_start(struct hosted *hosted)
         sides->old_hello_or_null = process_start(hosted, &sides->old_launch);
         use(hosted, false);
     }
+}
+
+void sides_stock(const struct hosted *hosted, bool is_reserved)
+{
+    if (sides_exist(hosted)) {
+        spares_stock(&sides_of(hosted)->old_launch, hosted->launch.jobs, is_reserved);
+    }
+}
+
+void sides_give_back(struct hosted *hosted)
+{
+    if (sides_exist(hosted)) {
+        spares_give_back(&sides_of(hosted)->waiting.child, &sides_of(hosted)->old_launch);
+    }
+}
+
+bool sides_were_kept(const struct hosted *hosted)
+{
+    return sides_exist(hosted) && sides_of(hosted)->waiting.child.was_kept;
 }
 
 void sides_stop(struct hosted *hosted)

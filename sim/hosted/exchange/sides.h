@@ -51,6 +51,9 @@ const char *sides_join_types(struct hosted *hosted);
 
 /* With the new side's child. */
 void sides_start(struct hosted *hosted);
+void sides_stock(const struct hosted *hosted, bool is_reserved);
+void sides_give_back(struct hosted *hosted);
+bool sides_were_kept(const struct hosted *hosted);
 void sides_stop(struct hosted *hosted);
 void sides_close(struct hosted *hosted);
 bool sides_need_start(const struct hosted *hosted);

@@ -17,6 +17,7 @@ struct hosted_operator;
 struct engine_command {
     struct buffer words;     /* const char *: the program's path and its arguments */
     struct buffer variables; /* const char *: NAME=VALUE, or NAME to remove it */
+    json_t *load_or_null;    /* if its JVM can be a spare: the words that differ between checks */
 };
 
 /* The classes or modules that a child can be started with. */

@@ -238,6 +238,7 @@ void guest_return(struct guest *child, struct guest *kept, pid_t starter)
     buffer_fini(&child->heard);
     child->heard_taken = 0;
     child->parent = child->folder.owner = starter;
+    child->was_kept = true;
     *kept = *child;
     *child = (struct guest){0};
 }

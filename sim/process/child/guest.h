@@ -14,6 +14,7 @@ struct guest {
     struct process_tree tree; /* the caller may set its hooks */
     struct temporary_folder folder;
     bool was_too_costly; /* it was killed for the processor time of one run */
+    bool was_kept;       /* it has served another process or check */
     uint32_t progress;   /* set by the caller: checkpoints of this run, which raise its limit */
     /* to be changed between rounds */
     struct shim_time time;

@@ -9,6 +9,7 @@
 #include "sim/process/child/quirks.h"
 #include "sim/process/child/spares.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #define SHIM_FILE  "libsinkproof_shim.so"
@@ -88,11 +89,15 @@ const char *launch_python_package(struct text_pool *pool)
 static const char *
 prepare_tls(struct text_pool *pool, struct launch *launch, struct buffer *variables)
 {
-    const char *problem = tls_create(
-        NULL, launch->engine->signs_slowly ? TLS_KEY_SHORT : TLS_KEY_USUAL, &launch->tls_or_null);
+    launch->shares_tls = launch->spares_or_null != NULL;
+    struct tls **tls =
+        launch->shares_tls ? spares_tls(launch->spares_or_null) : &launch->tls_or_null;
+    const enum tls_key_bits bits = launch->engine->signs_slowly ? TLS_KEY_SHORT : TLS_KEY_USUAL;
+    const char *problem = *tls == NULL ? tls_create(NULL, bits, tls) : NULL;
     if (problem != NULL) {
         return text_format(pool, "--tls: %s", problem);
     }
+    launch->tls_or_null = *tls;
     for (const char *const *at = tls_variables(launch->tls_or_null); *at != NULL; at++) {
         engine_add(variables, *at);
     }
@@ -108,12 +113,29 @@ static const char *const *list_of(struct text_pool *pool, struct buffer *items)
     return list;
 }
 
+/* Takes over the words. The folder tells a JVM that another check has begun. */
+static const char *load_line_of(struct text_pool *pool, const struct launch *launch, json_t *words)
+{
+    json_t *load = json_pack("{s:s,s:o,s:o}",
+                             "op",
+                             "load",
+                             "check",
+                             json_string_nocheck(launch->folders.path),
+                             "words",
+                             words);
+    char *line = json_dumps(load, JSON_COMPACT);
+    const char *copy = line == NULL ? NULL : text_format(pool, "%s\n", line);
+    free(line);
+    json_decref(load);
+    return copy;
+}
+
 const char *launch_prepare(struct text_pool *pool,
                            const struct options *options,
                            const struct hosted_engine *engine,
                            struct launch *launch)
 {
-    *launch = (struct launch){.engine = engine, .shim = launch_shim(pool)};
+    *launch = (struct launch){.engine = engine, .shim = launch_shim(pool), .jobs = options->jobs};
     CHECK(launch->engine != NULL);
     if (launch->shim == NULL) {
         return "the shim (" SHIM_FILE ") is missing; in a checkout, run make";
@@ -131,11 +153,22 @@ const char *launch_prepare(struct text_pool *pool,
     for (size_t i = 0; i < quirks_variable_count; i++) {
         engine_add(&command.variables, quirks_variables[i]);
     }
-    const char *problem =
-        options->given[OPTION_TLS] ? prepare_tls(pool, launch, &command.variables) : NULL;
-    problem = problem != NULL ? problem : launch->engine->prepare(pool, options, &command);
-    spares_join(pool, options, launch);
+    const char *problem = launch->engine->prepare(pool, options, &command);
+    if (command.load_or_null != NULL) {
+        launch->spares_or_null = options->spares_or_null;
+        launch->load_line = load_line_of(pool, launch, command.load_or_null);
+        problem = launch->load_line == NULL ? "a flag or a path is not UTF-8" : problem;
+    }
+    if (problem == NULL && options->given[OPTION_TLS]) {
+        problem = prepare_tls(pool, launch, &command.variables);
+    }
     launch->words = list_of(pool, &command.words);
     launch->variables = list_of(pool, &command.variables);
     return problem != NULL ? problem : program_refusal(pool, launch->words[0]);
+}
+
+void launch_release(struct launch *launch)
+{
+    temporary_folder_remove(&launch->folders);
+    tls_destroy(launch->shares_tls ? NULL : launch->tls_or_null);
 }

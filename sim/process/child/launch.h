@@ -17,12 +17,14 @@ struct launch {
     const char *shim;
     const char *const *words;     /* the program's path and its arguments; ends with NULL */
     const char *const *variables; /* NAME=VALUE, or NAME to remove it; ends with NULL */
-    struct tls *tls_or_null;      /* the caller destroys it */
-    /* Holds the folder of each child, so that a killed worker leaves none. The caller removes it. */
+    struct tls *tls_or_null;      /* see launch_release */
+    /* Holds the folder of each child, so that a killed worker leaves none. */
     struct temporary_folder folders;
     struct sides *sides_or_null;   /* of an upgrade, which starts a second child; see sides.h */
-    struct spares *spares_or_null; /* of a SQL job; see spares.h */
+    struct spares *spares_or_null; /* see spares.h */
     const char *load_line;         /* for one of those */
+    uint32_t jobs;                 /* each needs one */
+    bool shares_tls;
 };
 
 /* For options->sink. Returns NULL, or what is missing. */
@@ -30,6 +32,9 @@ const char *launch_prepare(struct text_pool *pool,
                            const struct options *options,
                            const struct hosted_engine *engine,
                            struct launch *launch);
+
+/* Remove its folder and certificates. */
+void launch_release(struct launch *launch);
 
 /* The path of the shim, or NULL. */
 const char *launch_shim(struct text_pool *pool);

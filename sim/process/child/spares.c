@@ -1,16 +1,21 @@
 #include "sim/process/child/spares.h"
 
 #include "sim/os/ending.h"
+#include "sim/os/interrupt.h"
 #include "sim/os/workers.h"
+#include "sinks/base/digest.h"
 
-#include <jansson.h>
-
+#include <signal.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <unistd.h>
 
 #define SLOTS_MAX  128u /* further workers start their own */
 #define MEMORY_MAX (UINT64_C(1) << 30)
+/* Of all JVMs that wait for another launch than the present one. */
+#define IDLE_MEMORY_MAX (UINT64_C(2) << 30)
+
+extern char **environ;
 
 enum slot_state {
     SLOT_EMPTY = 0,
@@ -18,33 +23,38 @@ enum slot_state {
     SLOT_LENT,
 };
 
+/* In memory that the forks share. */
 struct slot {
     atomic_int state;
-    const char *entry;
+    pid_t borrower;
+    uint64_t kind;   /* see kind_of */
+    uint64_t serial; /* a process that was forked at an earlier one lacks its descriptors */
+    uint64_t wanted_at;
     bool is_reserved;
     bool is_starting;
     struct guest guest; /* without buffers */
 };
 
-/* In memory that the workers share. */
+/* Each fork has a copy. */
 struct spares {
     pid_t owner;
-    uint32_t jobs;
+    uint64_t serial;
     struct temporary_folder folders;
-    struct slot slots[SLOTS_MAX];
+    struct tls *tls_or_null;
+    struct slot *slots;
 };
 
 struct spares *spares_create(void)
 {
-    struct spares *spares = workers_memory(sizeof(*spares));
-    if (spares != NULL && temporary_folder_make(&spares->folders, NULL) != 0) {
-        workers_memory_free(spares, sizeof(*spares));
+    interrupt_bound();
+    struct spares *spares = memory_take(sizeof(*spares));
+    *spares = (struct spares){.owner = getpid(),
+                              .slots = workers_memory(SLOTS_MAX * sizeof(struct slot))};
+    if (spares->slots == NULL || temporary_folder_make(&spares->folders, NULL) != 0) {
+        spares_destroy(spares);
         return NULL;
     }
-    if (spares != NULL) {
-        spares->owner = getpid();
-        ending_add_folder(spares->folders.path);
-    }
+    ending_add_folder(spares->folders.path);
     return spares;
 }
 
@@ -54,49 +64,50 @@ static void empty(struct slot *slot)
     atomic_store(&slot->state, SLOT_EMPTY);
 }
 
+void spares_clear(struct spares *spares_or_null)
+{
+    if (spares_or_null != NULL && spares_or_null->owner == getpid()) {
+        for (uint32_t i = 0; i < SLOTS_MAX; i++) {
+            empty(&spares_or_null->slots[i]);
+        }
+    }
+}
+
 void spares_destroy(struct spares *spares_or_null)
 {
-    if (spares_or_null == NULL) {
-        return;
+    if (spares_or_null != NULL && spares_or_null->slots != NULL) {
+        spares_clear(spares_or_null);
+        temporary_folder_remove(&spares_or_null->folders);
+        tls_destroy(spares_or_null->tls_or_null);
+        workers_memory_free(spares_or_null->slots, SLOTS_MAX * sizeof(struct slot));
     }
-    for (uint32_t i = 0; i < SLOTS_MAX; i++) {
-        empty(&spares_or_null->slots[i]);
-    }
-    temporary_folder_remove(&spares_or_null->folders);
-    workers_memory_free(spares_or_null, sizeof(*spares_or_null));
+    free(spares_or_null);
 }
 
-/* Only these two flags differ between the checks of a job. */
-void spares_join(struct text_pool *pool, const struct options *options, struct launch *launch)
+struct tls **spares_tls(struct spares *spares)
 {
-    if (options->spares_or_null == NULL) {
-        return;
-    }
-    json_t *load = json_pack("{s:s,s:s*,s:s*}",
-                             "op",
-                             "load",
-                             "table",
-                             options->table,
-                             "endpoint-option",
-                             options->endpoint_option);
-    char *line = json_dumps(load, JSON_COMPACT);
-    launch->spares_or_null = options->spares_or_null;
-    launch->spares_or_null->jobs = options->jobs;
-    /* Without a line, a flag is not UTF-8, so it names no table and no option. */
-    launch->load_line =
-        text_format(pool, "%s\n", line != NULL ? line : "{\"op\":\"load\",\"table\":\"?\"}");
-    free(line);
-    json_decref(load);
+    return &spares->tls_or_null;
 }
 
-/* The main class, which is a constant of the engine. The job's name follows it. */
-static const char *entry_of(const struct launch *launch)
+static uint64_t fold_text(uint64_t digest, const char *text)
 {
-    size_t count = 0;
-    while (launch->words[count] != NULL) {
-        count++;
+    return digest_fold(digest, digest_bytes(bytes_of_text(text)));
+}
+
+/* The last word names the subject. A check of a project can have variables of its own, in any order. */
+static uint64_t kind_of(const struct launch *launch)
+{
+    uint64_t kind = 0;
+    for (char **at = environ; *at != NULL; at++) {
+        kind += digest_mix(fold_text(0, *at));
     }
-    return launch->words[count - 2];
+    for (const char *const *at = launch->variables; *at != NULL; at++) {
+        kind = fold_text(kind, *at);
+    }
+    for (const char *const *at = launch->words; at[1] != NULL; at++) {
+        kind = fold_text(kind, *at);
+    }
+    return kind;
 }
 
 /* The temporary files of a JVM must outlive the check that starts it. */
@@ -107,76 +118,121 @@ static struct launch lasting(const struct launch *launch)
     return own;
 }
 
-void spares_stock(const struct launch *launch, bool is_reserved)
+/* Ends those that were wanted longest ago. A fork may be about to borrow one, so each is claimed first. */
+static void make_room(struct spares *spares, uint64_t kind)
+{
+    for (uint32_t round = 0; round < SLOTS_MAX; round++) {
+        struct slot *oldest = NULL;
+        uint64_t memory = 0;
+        for (struct slot *slot = spares->slots; slot < spares->slots + SLOTS_MAX; slot++) {
+            if (atomic_load(&slot->state) == SLOT_WAITING && slot->kind != kind) {
+                memory += guest_memory(&slot->guest);
+                oldest = oldest == NULL || slot->wanted_at < oldest->wanted_at ? slot : oldest;
+            }
+        }
+        if (oldest == NULL || memory <= IDLE_MEMORY_MAX) {
+            return;
+        }
+        if (atomic_compare_exchange_strong(&oldest->state, &(int){SLOT_WAITING}, SLOT_LENT)) {
+            empty(oldest);
+        }
+    }
+}
+
+static void offer(struct spares *spares, struct slot *slot, const struct launch *launch)
+{
+    CHECK(spares->owner == getpid());
+    slot->kind = kind_of(launch);
+    slot->serial = slot->wanted_at = ++spares->serial;
+    atomic_store(&slot->state, SLOT_WAITING);
+}
+
+void spares_stock(const struct launch *launch, uint32_t count, bool is_reserved)
 {
     struct spares *spares = launch->spares_or_null;
-    if (spares == NULL) {
+    if (spares == NULL || spares->owner != getpid()) {
         return;
     }
     const struct launch own = lasting(launch);
-    uint32_t count = 0;
+    const uint64_t kind = kind_of(launch);
+    uint32_t waiting = 0;
+    make_room(spares, kind);
     for (struct slot *slot = spares->slots; slot < spares->slots + SLOTS_MAX; slot++) {
-        if (atomic_load(&slot->state) == SLOT_LENT) {
-            empty(slot); /* its worker was killed, or could not use it any more */
+        if (atomic_load(&slot->state) == SLOT_LENT && kill(slot->borrower, 0) != 0) {
+            empty(slot); /* its borrower was killed, or could not use it any more */
         }
-        if (atomic_load(&slot->state) == SLOT_WAITING && slot->entry == entry_of(launch)) {
-            slot->is_reserved = is_reserved;
-            count++;
+        if (atomic_load(&slot->state) == SLOT_WAITING && slot->kind == kind) {
+            slot->is_reserved = is_reserved && waiting < count;
+            slot->wanted_at = ++spares->serial;
+            waiting++;
         }
     }
     for (struct slot *slot = spares->slots; slot < spares->slots + SLOTS_MAX; slot++) {
-        if (count >= spares->jobs || atomic_load(&slot->state) != SLOT_EMPTY) {
+        if (waiting >= count || atomic_load(&slot->state) != SLOT_EMPTY) {
             continue;
         }
-        count++;
+        waiting++;
         if (guest_spawn(&slot->guest, &own) != NULL) {
             empty(slot);
             continue;
         }
-        slot->entry = entry_of(launch);
         slot->is_reserved = is_reserved;
         slot->is_starting = true;
-        atomic_store(&slot->state, SLOT_WAITING);
+        offer(spares, slot, launch);
     }
 }
 
-static bool claim(struct slot *slot, const char *entry, bool is_owner)
+/* NULL if none waits. */
+static struct slot *claim(struct spares *spares, uint64_t kind)
 {
-    int waiting = SLOT_WAITING;
-    return slot->entry == entry && !(is_owner && slot->is_reserved) &&
-           atomic_compare_exchange_strong(&slot->state, &waiting, SLOT_LENT);
+    for (struct slot *slot = spares->slots; slot < spares->slots + SLOTS_MAX; slot++) {
+        if (slot->kind == kind && slot->serial <= spares->serial &&
+            !(slot->is_reserved && spares->owner == getpid()) &&
+            atomic_compare_exchange_strong(&slot->state, &(int){SLOT_WAITING}, SLOT_LENT)) {
+            slot->borrower = getpid();
+            return slot;
+        }
+    }
+    return NULL;
 }
 
-/* A worker leaves the slot as it is, so that the owner can end the JVM if the worker does not. */
-static const char *borrow(struct guest *child, const struct launch *launch, nanos hang_after)
+/* A fork leaves the slot as it is, so that the owner can end the JVM if the fork does not. */
+static bool borrow(struct guest *child, const struct launch *launch, nanos hang_after)
 {
     struct spares *spares = launch->spares_or_null;
-    const bool is_owner = spares->owner == getpid();
-    for (struct slot *slot = spares->slots; slot < spares->slots + SLOTS_MAX; slot++) {
-        if (!claim(slot, entry_of(launch), is_owner)) {
-            continue;
-        }
-        guest_borrow(child, &slot->guest, hang_after);
-        if (is_owner) {
-            slot->guest = (struct guest){0};
-            atomic_store(&slot->state, SLOT_EMPTY);
-        }
-        return slot->is_starting ? guest_await_start(child) : NULL;
+    struct slot *slot = claim(spares, kind_of(launch));
+    if (slot == NULL) {
+        return false;
     }
-    const struct launch own = lasting(launch);
-    return guest_start(child, &own, hang_after);
+    const bool is_starting = slot->is_starting;
+    guest_borrow(child, &slot->guest, hang_after);
+    if (spares->owner == getpid()) {
+        slot->guest = (struct guest){0};
+        atomic_store(&slot->state, SLOT_EMPTY);
+    }
+    if ((!is_starting || guest_await_start(child) == NULL) &&
+        guest_load(child, bytes_of_text(launch->load_line)) == NULL) {
+        return true;
+    }
+    guest_stop(child); /* an earlier check may be the cause, so a new JVM decides */
+    return false;
 }
 
-const char *spares_take(struct guest *child, const struct launch *launch, nanos hang_after)
+const char *
+spares_take(struct guest *child, const struct launch *launch, nanos hang_after, bool is_cold)
 {
     if (launch->spares_or_null == NULL) {
         return guest_start(child, launch, hang_after);
     }
-    const char *problem = borrow(child, launch, hang_after);
+    if (!is_cold && borrow(child, launch, hang_after)) {
+        return NULL;
+    }
+    const struct launch own = lasting(launch);
+    const char *problem = guest_start(child, &own, hang_after);
     return problem != NULL ? problem : guest_load(child, bytes_of_text(launch->load_line));
 }
 
-/* The owner can put any JVM into an empty slot, and a worker only the one that it has borrowed. */
+/* The owner can put any JVM into an empty slot, and a fork only the one that it has borrowed. */
 static struct slot *slot_for(struct spares *spares, const struct guest *child)
 {
     for (struct slot *slot = spares->slots; slot < spares->slots + SLOTS_MAX; slot++) {
@@ -202,8 +258,11 @@ void spares_give_back(struct guest *child, const struct launch *launch)
         return;
     }
     guest_return(child, &slot->guest, spares->owner);
-    slot->entry = entry_of(launch);
-    slot->is_reserved = slot->is_reserved && spares->owner != getpid();
     slot->is_starting = false;
-    atomic_store(&slot->state, SLOT_WAITING);
+    if (spares->owner == getpid()) {
+        slot->is_reserved = false;
+        offer(spares, slot, launch);
+    } else {
+        atomic_store(&slot->state, SLOT_WAITING);
+    }
 }

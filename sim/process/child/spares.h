@@ -1,6 +1,9 @@
-/* The JVMs of a SQL job, kept from one check to the next, since Flink's planner takes seconds to
- * load. The process that creates the set starts them all. Its workers inherit their descriptors,
- * borrow them, and give them back when they exit. A JVM is told which table to load. */
+/* The JVMs of one command, kept from one check to the next, since Flink, its planner and a client library take
+ * longer to load and compile than a short check takes to run.
+ *
+ * The process that creates the set starts them all. The processes that it forks inherit their descriptors, borrow
+ * them, and give them back when they exit. Two launches share JVMs if their commands and variables are equal, so
+ * whatever differs between checks is left out of the command and sent in a line, `load`. */
 #ifndef SIM_PROCESS_CHILD_SPARES_H
 #define SIM_PROCESS_CHILD_SPARES_H
 
@@ -10,16 +13,20 @@
 struct spares *spares_create(void);
 void spares_destroy(struct spares *spares_or_null);
 
-/* Have the launch use options->spares_or_null. */
-void spares_join(struct text_pool *pool, const struct options *options, struct launch *launch);
+/* End all its JVMs. */
+void spares_clear(struct spares *spares_or_null);
 
-/* Have a JVM of this launch wait for each worker. Call it while there are no workers. With
- * `is_reserved`, the caller gets none of them, so that it repeats runs in another process. */
-void spares_stock(const struct launch *launch, bool is_reserved);
+/* Where the certificates of --tls are kept, since a JVM reads them only once. The set destroys them. */
+struct tls **spares_tls(struct spares *spares);
 
-/* Like guest_start and guest_stop, which they are for a launch without spares. Only a guest that is
- * between runs may be given back. */
-const char *spares_take(struct guest *child, const struct launch *launch, nanos hang_after);
+/* Have so many JVMs of this launch wait for processes that are forked later. With `is_reserved`, the caller gets
+ * none of them, so that it repeats runs in another process. A fork can only borrow, and this does nothing there. */
+void spares_stock(const struct launch *launch, uint32_t count, bool is_reserved);
+
+/* Like guest_start and guest_stop, which they are for a launch without spares. With `is_cold`, the JVM has run
+ * nothing else. Only a guest that is between runs may be given back. */
+const char *
+spares_take(struct guest *child, const struct launch *launch, nanos hang_after, bool is_cold);
 void spares_give_back(struct guest *child, const struct launch *launch);
 
 #endif

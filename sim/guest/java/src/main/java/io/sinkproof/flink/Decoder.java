@@ -29,7 +29,8 @@ public final class Decoder {
   public static void main(String[] args) throws Exception {
     System.setIn(InputStream.nullInputStream());
     Logging.install();
-    Object user = SqlFile.awaitsLoad() ? null : load(args[0]);
+    Loads loads = new Loads(args[0]);
+    Object user = Loads.areAwaited() ? null : load(loads.subject());
     OutputStream replies = new FileOutputStream(FileDescriptor.in);
     BufferedReader lines =
         new BufferedReader(
@@ -38,8 +39,8 @@ public final class Decoder {
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       if (!line.startsWith("{")) {
         replies.write(Json.toLine(reply(user, Base64.getDecoder().decode(line))));
-      } else if (SqlFile.select(Json.parseObject(line))) {
-        user = load(args[0]);
+      } else if (loads.take(Json.parseObject(line))) {
+        user = load(loads.subject());
       }
     }
     // Shutdown hooks could wait for virtual time, which no longer moves.

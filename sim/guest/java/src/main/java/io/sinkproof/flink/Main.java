@@ -1,7 +1,6 @@
 package io.sinkproof.flink;
 
 import io.sinkproof.files.CurrentOperator;
-import io.sinkproof.flink.sql.SqlFile;
 import io.sinkproof.jvm.Agent;
 import io.sinkproof.jvm.Command;
 import io.sinkproof.jvm.CommandReader;
@@ -10,11 +9,13 @@ import io.sinkproof.jvm.CoverageCommands;
 import io.sinkproof.jvm.Failures;
 import io.sinkproof.jvm.Json;
 import io.sinkproof.jvm.Linkage;
+import io.sinkproof.jvm.LocalSteps;
 import io.sinkproof.jvm.Logging;
 import io.sinkproof.jvm.OwnCode;
 import io.sinkproof.jvm.ProcessCommands;
 import io.sinkproof.jvm.Refusal;
 import io.sinkproof.jvm.ServerCalls;
+import io.sinkproof.jvm.coverage.Probes;
 import io.sinkproof.jvm.quirks.NettyQuirks;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -58,12 +59,17 @@ public final class Main {
     ProcessCommands process =
         new ProcessCommands(new OwnCode(FlinkSinks.API, className), Main::send);
     Connections.listen(Main::reportConnection);
-    Host host = SqlFile.awaitsLoad() ? null : start(className);
+    Loads loads = new Loads(className);
+    Host host = Loads.areAwaited() ? null : start(className);
     CommandReader reader = new CommandReader(new FileInputStream(FileDescriptor.in));
     for (Command command = reader.next(); command != null; command = reader.next()) {
       if (command.op().equals("load")) {
-        if (SqlFile.select(command.keys()) || host == null) {
-          host = start(className);
+        if (loads.take(command.keys()) || host == null) {
+          if (LocalSteps.areSuspended()) {
+            return; // That cannot be undone, so sinkproof starts another JVM.
+          }
+          Probes.forgetCheck();
+          host = start(loads.subject());
         } else {
           send(hello);
         }

@@ -28,16 +28,15 @@ public final class Reader {
     System.setIn(InputStream.nullInputStream());
     Logging.install();
     GsFileSystem.install();
-    boolean isSql = SqlFile.isJob(args[0]);
-    Class<?> type = isSql ? null : Class.forName(args[0]);
-    Object table = isSql && !SqlFile.awaitsLoad() ? Decoder.load(args[0]) : null;
+    Loads loads = new Loads(args[0]);
+    Object subject = Loads.areAwaited() ? null : load(loads.subject());
     OutputStream replies = new FileOutputStream(FileDescriptor.in);
     CommandReader commands = new CommandReader(new FileInputStream(FileDescriptor.in));
     for (Command command = commands.next(); command != null; command = commands.next()) {
       if (!command.op().equals("load")) {
-        replies.write(Json.toLine(reply(type, table, command)));
-      } else if (SqlFile.select(command.keys())) {
-        table = Decoder.load(args[0]);
+        replies.write(Json.toLine(reply(subject, command)));
+      } else if (loads.take(command.keys())) {
+        subject = load(loads.subject());
       }
     }
     // Shutdown hooks could wait for virtual time, which no longer moves.
@@ -48,8 +47,13 @@ public final class Reader {
     return DestinationReader.class.isAssignableFrom(Class.forName(subject));
   }
 
-  /** Takes the user's class or a table of SQL, and null for the other. */
-  private static Map<String, Object> reply(Class<?> type, Object table, Command command) {
+  /** Returns the user's class, or a table of SQL. */
+  private static Object load(String name) throws Exception {
+    return SqlFile.isJob(name) ? Decoder.load(name) : Class.forName(name);
+  }
+
+  private static Map<String, Object> reply(Object subject, Command command) {
+    Class<?> type = subject instanceof Class<?> named ? named : null;
     Seeds.restart(Long.parseUnsignedLong(command.text("seed")));
     Routes.enter(command.text("endpoint"));
     if (type != null && ServerCalls.isDeclaredBy(type)) {
@@ -57,7 +61,7 @@ public final class Reader {
     }
     Setup setup = new Setup(command.text("endpoint"), command.options());
     try {
-      var user = (DestinationReader) (type == null ? table : type.getConstructor().newInstance());
+      var user = (DestinationReader) (type == null ? subject : type.getConstructor().newInstance());
       if (command.op().equals("prepare")) {
         user.prepare(setup, command.text("destination"));
         return Map.of("rows", List.of());

@@ -38,6 +38,11 @@ public final class LocalSteps {
 
   private LocalSteps() {}
 
+  /** Returns whether a class that has been loaded keeps all steps from failing. */
+  public static boolean areSuspended() {
+    return startsProcesses;
+  }
+
   static void connect(Consumer<Map<String, Object>> newReplies) {
     replies = newReplies;
   }

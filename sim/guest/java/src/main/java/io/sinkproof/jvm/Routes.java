@@ -33,6 +33,11 @@ public final class Routes {
     }
   }
 
+  /** The next operators have the endpoints of another process of sinkproof. */
+  public static void forget() {
+    firstPort = null;
+  }
+
   /** Returns the endpoint of the caller's operator, or one that nobody serves. */
   public static String endpoint() {
     return "127.0.0.1:" + (PORT.get() == null ? 1 : PORT.get());

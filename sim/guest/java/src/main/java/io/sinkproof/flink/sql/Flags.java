@@ -59,17 +59,6 @@ record Flags(
     return properties.containsKey(PREFIX + "upgrade");
   }
 
-  static boolean awaitsLoad(Properties properties) {
-    return properties.containsKey(PREFIX + "awaits-load");
-  }
-
-  /** Replaces the flags that differ between the checks of one job. */
-  static void select(Properties properties, Map<String, Object> load) {
-    for (String name : List.of("table", "endpoint-option")) {
-      properties.compute(PREFIX + name, (key, old) -> load.get(name));
-    }
-  }
-
   private static Map<String, String> defined(Properties properties) {
     String prefix = PREFIX + "define.";
     return properties.stringPropertyNames().stream()

@@ -21,26 +21,11 @@ public final class SqlFile {
     }
   };
 
-  private static Map<String, Object> lastLoad;
-
   private SqlFile() {}
 
   /** Returns whether a name is that of files or folders of SQL, and not of a class. */
   public static boolean isJob(String name) {
     return Source.hasEnding(name) || Flags.isGiven(System.getProperties());
-  }
-
-  /** Returns whether the process serves several tables, each after a command {@code load}. */
-  public static boolean awaitsLoad() {
-    return Flags.awaitsLoad(System.getProperties());
-  }
-
-  /** Takes the flags of that command. Returns false if they are those of the last one. */
-  public static synchronized boolean select(Map<String, Object> load) {
-    boolean isNew = !load.equals(lastLoad);
-    lastLoad = load;
-    Flags.select(System.getProperties(), load);
-    return isNew;
   }
 
   /** Reads the job's files and the flags, and returns the sink that they name. */

@@ -50,7 +50,12 @@ public final class Listing {
     }
     store = files.isEmpty() ? Probes.current() : loader.getExecutionDataStore();
     for (ExecutionData data : store.getContents()) {
-      add(data.getName());
+      // An enum may have run in an earlier check of this JVM. It counts if other code refers to it.
+      URL file = files.isEmpty() ? null : ClassFiles.find(data.getName());
+      if (file == null
+          || !Probes.isInitializedOnce(new ClassReader(ClassFiles.read(file)).getAccess())) {
+        add(data.getName());
+      }
     }
   }
 

@@ -3,6 +3,7 @@ package io.sinkproof.jvm.coverage;
 import io.sinkproof.jvm.Bridge;
 import java.io.IOException;
 import org.jacoco.core.instr.Instrumenter;
+import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
 
@@ -21,6 +22,7 @@ public final class ProbePatcher {
   /** Takes the original bytes, by which JaCoCo identifies the class. */
   public byte[] patch(ClassLoader loader, String name, byte[] bytes) {
     ClassFiles.remember(loader);
+    Probes.noteClass(name, new ClassReader(bytes).getAccess());
     try {
       return instrumenter.instrument(bytes, name);
     } catch (IOException e) {

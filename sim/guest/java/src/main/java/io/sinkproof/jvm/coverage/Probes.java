@@ -6,13 +6,17 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jacoco.core.data.ExecutionData;
 import org.jacoco.core.data.ExecutionDataStore;
 import org.jacoco.core.data.ExecutionDataWriter;
+import org.objectweb.asm.Opcodes;
 
 /** JaCoCo's execution data in this process. */
 public final class Probes {
   private static final ExecutionDataStore STORE = new ExecutionDataStore();
+  private static final Set<String> INITIALIZED_ONCE = ConcurrentHashMap.newKeySet();
 
   private static long hitsWhenSaved = -1;
 
@@ -32,6 +36,26 @@ public final class Probes {
   public static synchronized void reset() {
     STORE.reset();
     hitsWhenSaved = -1;
+  }
+
+  /** Like {@link #reset}, but keeps the lines of classes that are not initialized again. */
+  public static synchronized void forgetCheck() {
+    for (ExecutionData data : STORE.getContents()) {
+      if (!INITIALIZED_ONCE.contains(data.getName())) {
+        data.reset();
+      }
+    }
+    hitsWhenSaved = -1;
+  }
+
+  static void noteClass(String name, int access) {
+    if (isInitializedOnce(access)) {
+      INITIALIZED_ONCE.add(name);
+    }
+  }
+
+  static boolean isInitializedOnce(int access) {
+    return (access & (Opcodes.ACC_ENUM | Opcodes.ACC_INTERFACE)) != 0;
   }
 
   /** Replaces the file if more code has run. The process may be killed at any time. */
