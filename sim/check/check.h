@@ -23,6 +23,7 @@ struct check {
     struct remedy_outcome *remedy_or_null; /* if this check only tries a changed setting */
     void *shrunk_or_null;                  /* see minimize_reserve */
     struct comparison *comparison_or_null; /* with --base */
+    struct seed_list chosen;               /* in place of the default budget, unless it is empty */
 };
 
 /* End the workers, and release what the stages have kept. */

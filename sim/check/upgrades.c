@@ -95,26 +95,33 @@ static enum run_end replay(struct session *session,
 
 static bool shows_cause(struct reproducer *reproducer,
                         struct run_request request,
-                        const char *id,
+                        struct cause_key key,
                         nanos hang_after)
 {
     int detail = 0;
     request.keep_trace = true;
-    return reproducer_run_guarded(reproducer, &request, hang_after, &detail) == REPRODUCER_DONE &&
-           reproducer_result(reproducer)->finding_count > 0 &&
-           causes_get(reproducer_causes(reproducer, &request), id) != NULL;
+    if (reproducer_run_guarded(reproducer, &request, hang_after, &detail) != REPRODUCER_DONE ||
+        reproducer_result(reproducer)->finding_count == 0) {
+        return false;
+    }
+    const struct causes *causes = reproducer_causes(reproducer, &request);
+    bool shows = false;
+    for (const struct cause *at = causes->list; at < causes->list + causes->count; at++) {
+        shows |= strcmp(at->id, key.id) == 0 && triggers_cover(at->triggers.text, key.triggers);
+    }
+    return shows;
 }
 
-bool upgrades_has_cause(struct reproducer *reproducer, const char *id, nanos hang_after)
+bool upgrades_has_cause(struct reproducer *reproducer, struct cause_key key, nanos hang_after)
 {
     const struct scenario *scenario = reproducer_scenario(reproducer);
     const uint32_t budget = engine_descriptor_of(scenario->config.job.sink)->seeds_default;
     reproducer_keep_details(reproducer);
-    bool has = shows_cause(reproducer, reproducer_tape_request(&scenario->tape), id, hang_after);
+    bool has = shows_cause(reproducer, reproducer_tape_request(&scenario->tape), key, hang_after);
     for (uint64_t seed = 1;
          seed <= SEEDS_OF_SIDE && seed <= budget / SEEDS_SHARE && !has && !interrupt_is_pending();
          seed++) {
-        has = shows_cause(reproducer, reproducer_seed_request(scenario, seed), id, hang_after);
+        has = shows_cause(reproducer, reproducer_seed_request(scenario, seed), key, hang_after);
     }
     return has;
 }
@@ -125,7 +132,8 @@ static bool has_cause(struct session *session,
                       const char *id)
 {
     upgrades_set_course(session, course);
-    const bool has = upgrades_has_cause(reproducer, id, session->options->hang_after);
+    const bool has =
+        upgrades_has_cause(reproducer, (struct cause_key){id, ""}, session->options->hang_after);
     upgrades_set_course(session, SIDES_OLD_TO_NEW);
     return has;
 }

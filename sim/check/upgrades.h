@@ -18,7 +18,7 @@ void upgrades_set_course(struct session *session, enum sides_course course);
 
 /* Whether the build that the reproducer runs has a finding of a saved failure. It may make other requests than the
  * build that failed, so that the tape's choices fall elsewhere. So other seeds of the same scenario are tried too. */
-bool upgrades_has_cause(struct reproducer *reproducer, const char *id, nanos hang_after);
+bool upgrades_has_cause(struct reproducer *reproducer, struct cause_key key, nanos hang_after);
 
 /* Replay the tape of a saved failure from old to old and from new to new, and add a note to the run's
  * violation that says whose it is. */

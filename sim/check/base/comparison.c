@@ -62,7 +62,7 @@ static void choose_seeds(struct comparison *comparison,
                          uint32_t open_count)
 {
     const uint32_t budget = engine_descriptor_of(generator->settings.sink)->seeds_default;
-    const bool has_neighbours = comparison->differing > 0;
+    const bool has_neighbours = comparison->differing.count > 0;
     const uint32_t plain = at_most((has_neighbours ? 1 : 2) * pilot_plain_seeds(generator), budget);
     const uint32_t neighbours = has_neighbours ? at_most(NEIGHBOURS, budget / NEIGHBOUR_SHARE) : 0;
     uint64_t *seeds = text_memory(&generator->session->texts, plain + neighbours, sizeof *seeds);
@@ -90,13 +90,14 @@ steer(struct comparison *comparison, struct generator *generator, json_t *ours, 
         json_t *digest = json_array_get(ours, i);
         const bool differs = !json_equal(digest, json_array_get(theirs, i));
         if (differs) {
-            differing[comparison->differing++] = i + 1;
+            differing[comparison->differing.count++] = i + 1;
         }
         if (differs || json_string_value(digest)[0] == PILOT_FAILED) {
             open[open_count++] = i + 1;
         }
     }
-    generator_favour(generator, differing, comparison->differing);
+    comparison->differing.items = differing;
+    generator_favour(generator, differing, comparison->differing.count);
     /* The whole budget of a sink in C takes seconds. */
     if (session->hosted_or_null != NULL && stages_include_all(session->options) &&
         comparison->compared > 0) {
@@ -169,12 +170,62 @@ add_code_of_base(struct comparison *comparison, struct text_pool *texts, json_t 
     change_ledger_add_code(comparison->ledger->removals_or_null, &code);
 }
 
-void comparison_seek_removals(struct comparison *comparison, struct text_pool *texts)
+/* A harmless change also moves a bug to other runs. So the count must grow by more than two standard deviations
+ * of the difference between two such counts. */
+static bool has_grown(uint64_t now, uint64_t before)
 {
-    if (change_ledger_lacks_line(comparison->ledger->removals_or_null)) {
-        peer_ask_search(&comparison->peer);
+    return now > before && (now - before) * (now - before) > 4 * (now + before);
+}
+
+static void ask_about_accepted(const struct comparison *comparison,
+                               struct generator *generator,
+                               const struct report_run *run,
+                               json_t *reply_or_null)
+{
+    struct text_pool *texts = &generator->session->texts;
+    const uint64_t runs = (uint64_t)json_integer_value(json_object_get(reply_or_null, "runs"));
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        const struct report_accepted *entry = &run->accepted[i];
+        const uint64_t before = (uint64_t)json_integer_value(
+            json_array_get(json_object_get(reply_or_null, "accepted"), i));
+        if (!has_grown(entry->runs, runs == 0 ? 0 : before * run->runs / runs)) {
+            continue;
+        }
+        const char *start = text_format(texts, "accepted-more-often/%s", entry->cause);
+        questions_add(
+            texts,
+            &generator->questions,
+            (struct report_question){
+                .id = change_question_id(texts, start, comparison->ledger->change.digest),
+                .text = text_format(texts,
+                                    "The accepted finding %s occurs in %" PRIu64 " of %" PRIu64
+                                    " runs, and with the base in %" PRIu64 " of %" PRIu64
+                                    ". Is it still only the bug that you accepted?",
+                                    entry->cause,
+                                    entry->runs,
+                                    run->runs,
+                                    before,
+                                    runs),
+                .remedy = "take its line out of the accept file, and check again to see a run"});
+    }
+}
+
+void comparison_search_base(struct comparison *comparison,
+                            struct generator *generator,
+                            const struct report_run *run)
+{
+    struct session *session = generator->session;
+    bool may_hide = false;
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        may_hide |= has_grown(run->accepted[i].runs, 0);
+    }
+    if (may_hide || change_ledger_lacks_line(comparison->ledger->removals_or_null)) {
+        const struct peer_search same = {
+            session->options->accept, comparison->differing, comparison->chosen};
+        peer_ask_search(&comparison->peer, may_hide ? &same : NULL);
         json_t *reply = peer_reply(&comparison->peer);
-        add_code_of_base(comparison, texts, reply);
+        add_code_of_base(comparison, &session->texts, reply);
+        ask_about_accepted(comparison, generator, run, reply);
         json_decref(reply);
     }
 }

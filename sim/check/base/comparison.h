@@ -26,7 +26,7 @@ struct comparison {
     const char *why_ends_or_null; /* the check needs no search of its own */
     bool is_base_stateless;
     uint32_t compared; /* seeds */
-    uint32_t differing;
+    struct seed_list differing;
     struct code first_code;                /* what had run before the search */
     struct seed_list chosen;               /* in place of the default budget, unless it is empty */
     const char *problem_or_null;           /* why the base cannot be run */
@@ -42,7 +42,10 @@ void comparison_close(struct comparison *comparison);
 /* Before the stages: run the pilot, and steer the generator. */
 void comparison_run(struct comparison *comparison, struct generator *generator);
 
-/* After a search without a finding. It says nothing of removed lines that the same search does not reach in the base. */
-void comparison_seek_removals(struct comparison *comparison, struct text_pool *texts);
+/* After a search without a finding, which says nothing of removed lines that it does not reach in the base either,
+ * nor of a new bug that has the id of an accepted one. Adds a question for the latter. */
+void comparison_search_base(struct comparison *comparison,
+                            struct generator *generator,
+                            const struct report_run *run);
 
 #endif

@@ -185,7 +185,7 @@ static const char *words_of(struct text_pool *texts, const struct comparison *co
                            ? ""
                            : text_format(texts,
                                          "; %" PRIu32 " of %" PRIu32 " seeds differ from the base",
-                                         comparison->differing,
+                                         comparison->differing.count,
                                          comparison->compared));
 }
 
@@ -226,7 +226,7 @@ void conclusion_add(struct check *check, struct report_scope *scope, struct repo
     }
     if (run->verdict == REPORT_HOLDS && run->violation_count == 0 &&
         comparison->problem_or_null == NULL && !interrupt_is_pending()) {
-        comparison_seek_removals(check->comparison_or_null, &session->texts);
+        comparison_search_base(check->comparison_or_null, generator, run);
         restore_state(check, scope, run);
     }
     ledger->has_failed |= run->verdict == REPORT_FAILS;

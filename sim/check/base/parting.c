@@ -124,7 +124,7 @@ static json_t *reply_of_base(const struct comparison *comparison,
                              const struct report_violation *violation)
 {
     if (comparison->peer_or_null != NULL) {
-        peer_ask_failure(comparison->peer_or_null, path, violation->cause_or_null);
+        peer_ask_failure(comparison->peer_or_null, path, violation);
         return peer_reply(comparison->peer_or_null);
     }
     upgrades_set_course(session, SIDES_OLD_TO_OLD);

@@ -74,8 +74,8 @@ static json_t *answer_failure(struct session *session, json_t *question)
     CHECK(reproducer != NULL);
     const nanos hang_after = session->options->hang_after;
     json_t *trace = pilot_trace(reproducer, hang_after);
-    const char *id = change_text(question, "id");
-    const bool has = id[0] != '\0' && upgrades_has_cause(reproducer, id, hang_after);
+    const struct cause_key key = {change_text(question, "id"), change_text(question, "triggers")};
+    const bool has = key.id[0] != '\0' && upgrades_has_cause(reproducer, key, hang_after);
     reproducer_destroy(reproducer);
     scenario_destroy(scenario);
     return json_pack("{s:o,s:b}", "trace", trace, "has", has);
@@ -86,26 +86,59 @@ static json_t *methods_of(const struct code code)
     return code.json_or_null == NULL ? NULL : json_loads(code.json_or_null, 0, NULL);
 }
 
-/* Only the lines that run matter, so no finding of the base ends the search. */
-static json_t *answer_search(struct check_subject *subject)
+static struct seed_list seeds_of(struct text_pool *texts, json_t *array_or_null)
 {
-    struct session *session = &subject->session;
-    struct options *options = &subject->options;
-    if (stages_include_all(options)) {
-        options->seeds = (struct seed_range){1, pilot_plain_seeds(&subject->generator)};
+    const uint32_t count = (uint32_t)json_array_size(array_or_null);
+    uint64_t *seeds = text_memory(texts, count + 1, sizeof *seeds);
+    for (uint32_t i = 0; i < count; i++) {
+        seeds[i] = (uint64_t)json_integer_value(json_array_get(array_or_null, i));
+    }
+    return (struct seed_list){seeds, count};
+}
+
+/* Has the search of the check itself if the question names an accept file, and otherwise a shorter one. */
+static void plan_search(struct check *check, struct options *options, json_t *question)
+{
+    struct text_pool *texts = &check->generator->session->texts;
+    const char *accept = change_text(question, "accept");
+    if (accept[0] != '\0' && accepted_read(texts, accept, &check->accepted) == STATUS_OK) {
+        const struct seed_list favoured = seeds_of(texts, json_object_get(question, "favoured"));
+        generator_favour(check->generator, favoured.items, favoured.count);
+        check->chosen = seeds_of(texts, json_object_get(question, "chosen"));
+    } else if (stages_include_all(options)) {
+        options->seeds = (struct seed_range){1, pilot_plain_seeds(check->generator)};
         options->given[OPTION_SEEDS] = options->given[OPTION_CHECKLIST] = true;
     }
-    options->stop_at = NULL;
+    options->stop_at = NULL; /* no finding of the base ends the search */
     options->repeat = 0;
-    options->given[OPTION_REPEAT] = true;
+    options->given[OPTION_STOP_AT] = options->given[OPTION_REPEAT] = true;
+}
+
+static json_t *answer_search(struct check_subject *subject, json_t *question)
+{
+    struct session *session = &subject->session;
+    struct hosted *hosted = session->hosted_or_null;
     struct check *check = text_memory(&session->texts, 1, sizeof *check);
+    struct check_evidence *evidence = text_memory(&session->texts, 1, sizeof *evidence);
     check->generator = &subject->generator;
-    (void)!schedule_run(check, text_memory(&session->texts, 1, sizeof(struct check_evidence)));
-    hosted_ensure_started(session->hosted_or_null);
-    json_t *methods =
-        methods_of(line_coverage_of_sweep(session->hosted_or_null, &session->texts, NULL));
+    plan_search(check, &subject->options, question);
+    if (hosted != NULL) {
+        hosted_lend_child(hosted);
+    }
+    (void)!schedule_run(check, evidence);
     check_close_search(check);
-    return json_pack("{s:o*}", "methods", methods);
+    const struct summary *summary = &evidence->sweep.summary;
+    json_t *reply = json_pack("{s:I,s:[]}", "runs", (json_int_t)summary->runs, "accepted");
+    for (uint32_t i = 0; i < check->accepted.count; i++) {
+        (void)json_array_append_new(json_object_get(reply, "accepted"),
+                                    json_integer((json_int_t)summary->accepted[i].runs));
+    }
+    if (hosted != NULL) {
+        hosted_ensure_started(hosted);
+        (void)json_object_set_new(
+            reply, "methods", methods_of(line_coverage_of_sweep(hosted, &session->texts, NULL)));
+    }
+    return reply;
 }
 
 static json_t *answer(struct check_subject *subject, json_t *question)
@@ -114,7 +147,7 @@ static json_t *answer(struct check_subject *subject, json_t *question)
         return answer_failure(&subject->session, question);
     }
     if (json_object_get(question, "search") != NULL) {
-        return answer_search(subject);
+        return answer_search(subject, question);
     }
     struct generator *generator = &subject->generator;
     struct hosted *hosted = subject->session.hosted_or_null;
@@ -140,6 +173,15 @@ static json_t *answer(struct check_subject *subject, json_t *question)
         type != NULL && type->tasks.refusals_or_null[HOSTED_MODE_AT_LEAST_ONCE] != NULL);
 }
 
+static struct options options_of_base(const struct options *checked)
+{
+    struct options options = checked->ledger_or_null->build.options;
+    options.table = checked->table;
+    options.given[OPTION_TLS] = checked->given[OPTION_TLS];
+    options.spares_or_null = checked->spares_or_null;
+    return options;
+}
+
 static bool open_base(struct text_pool *texts,
                       const struct options *checked,
                       const char *out,
@@ -147,9 +189,8 @@ static bool open_base(struct text_pool *texts,
 {
     struct change_ledger *ledger = checked->ledger_or_null;
     struct options *options = &ledger->build.options;
+    *options = options_of_base(checked);
     options->out = out;
-    options->table = checked->table;
-    options->given[OPTION_TLS] = checked->given[OPTION_TLS];
     const char *problem = ledger->build.kind == BASE_WORKER && chdir(checked->base) != 0
                               ? "its folder cannot be entered"
                               : ledger->adjust(texts, options);
@@ -180,9 +221,23 @@ static void serve(int socket, const struct options *checked)
 
 /* --- in the check ------------------------------------------------------------------------------ */
 
+/* A JVM that the peer started would end with it. The peer reports whatever prevents this. */
+static void stock_spare(const struct options *checked)
+{
+    struct text_pool texts = {0};
+    struct options options = options_of_base(checked);
+    if (checked->ledger_or_null->build.kind == BASE_FLINK &&
+        checked->ledger_or_null->adjust(&texts, &options) == NULL) {
+        options.sink = options.arguments[0];
+        hosted_stock_spare(&options);
+    }
+    text_pool_fini(&texts);
+}
+
 void peer_start(struct base_peer *peer, const struct options *options)
 {
     int ends[2];
+    stock_spare(options);
     *peer = (struct base_peer){.errors = tmpfile(), .is_gone = true};
     if (peer->errors == NULL || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
         return;
@@ -221,31 +276,62 @@ void peer_stop(struct base_peer *peer)
     *peer = (struct base_peer){0};
 }
 
+/* Takes over the question. */
+static void ask(const struct base_peer *peer, json_t *question)
+{
+    if (peer->is_gone) {
+        json_decref(question);
+    } else {
+        send_line(peer->socket, question);
+    }
+}
+
 void peer_ask_build(struct base_peer *peer, bool runs_pilot)
 {
-    if (!peer->is_gone) {
-        send_line(peer->socket, json_pack("{s:b}", "pilot", runs_pilot));
-    }
+    ask(peer, json_pack("{s:b}", "pilot", runs_pilot));
 }
 
-void peer_ask_search(struct base_peer *peer)
+static json_t *array_of(struct seed_list seeds)
 {
-    if (!peer->is_gone) {
-        send_line(peer->socket, json_pack("{s:b}", "search", true));
+    json_t *array = json_array();
+    for (uint32_t i = 0; i < seeds.count; i++) {
+        (void)json_array_append_new(array, json_integer((json_int_t)seeds.items[i]));
     }
+    return array;
 }
 
-void peer_ask_failure(struct base_peer *peer, const char *path, const char *id_or_null)
+void peer_ask_search(struct base_peer *peer, const struct peer_search *same_or_null)
 {
     struct text_pool texts = {0};
-    if (!peer->is_gone) {
-        send_line(peer->socket,
-                  json_pack("{s:o,s:s*}",
-                            "path",
-                            json_string_nocheck(path_whole(&texts, path)),
-                            "id",
-                            id_or_null));
+    json_t *question = json_pack("{s:b}", "search", true);
+    if (same_or_null != NULL) {
+        (void)json_object_update_new(
+            question,
+            json_pack("{s:o,s:o,s:o}",
+                      "accept",
+                      json_string_nocheck(path_whole(&texts, same_or_null->accept)),
+                      "favoured",
+                      array_of(same_or_null->favoured),
+                      "chosen",
+                      array_of(same_or_null->chosen)));
     }
+    ask(peer, question);
+    text_pool_fini(&texts);
+}
+
+void peer_ask_failure(struct base_peer *peer,
+                      const char *path,
+                      const struct report_violation *violation)
+{
+    struct text_pool texts = {0};
+    ask(peer,
+        json_pack("{s:o,s:s*,s:s*}",
+                  "path",
+                  json_string_nocheck(path_whole(&texts, path)),
+                  "id",
+                  violation->cause_or_null,
+                  "triggers",
+                  violation->triggers_or_null));
     text_pool_fini(&texts);
 }
 

@@ -4,6 +4,7 @@
 #define SIM_CHECK_BASE_PEER_H
 
 #include "sim/check/base/ledger.h"
+#include "sim/sweep/sweep.h"
 
 #include <stdio.h>
 #include <sys/types.h>
@@ -24,12 +25,21 @@ void peer_stop(struct base_peer *peer);
  * `guards_mode`: it refuses checkpoints in AT_LEAST_ONCE mode. */
 void peer_ask_build(struct base_peer *peer, bool runs_pilot);
 
-/* Have the base run the checklist and its first seeds. Like that of peer_ask_build, the reply has the `methods` of
- * code_read. */
-void peer_ask_search(struct base_peer *peer);
+struct peer_search {
+    const char *accept; /* the path of the file */
+    struct seed_list favoured;
+    struct seed_list chosen;
+};
+
+/* Have the base make the same search as the check, or else run the checklist and its first seeds. Like that of
+ * peer_ask_build, the reply has the `methods` of code_read. It also has the number of `runs`, and under `accepted`
+ * in how many of them each entry of the file occurred. */
+void peer_ask_search(struct base_peer *peer, const struct peer_search *same_or_null);
 
 /* The reply has the `trace` of a saved failure on the base, and whether that `has` the finding too. */
-void peer_ask_failure(struct base_peer *peer, const char *path, const char *id_or_null);
+void peer_ask_failure(struct base_peer *peer,
+                      const char *path,
+                      const struct report_violation *violation);
 
 /* Wait for the reply, which the caller owns. NULL if the base cannot be run. */
 json_t *peer_reply(struct base_peer *peer);

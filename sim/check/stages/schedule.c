@@ -3,7 +3,6 @@
 #include "reports/checklist.h"
 #include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/workers/terms.h"
-#include "sim/check/base/comparison.h"
 #include "sim/check/checklist/checklist.h"
 #include "sim/check/findings/minimize.h"
 #include "sim/check/findings/remedies.h"
@@ -283,8 +282,8 @@ static struct schedule schedule_of(struct check *check)
     if (schedule.seeds_take_turns && session->options->given[OPTION_QUICK]) {
         schedule.plan.chosen = cover_seeds(check->generator, schedule.plan.seeds);
     }
-    if (check->comparison_or_null != NULL && check->comparison_or_null->chosen.count > 0) {
-        const struct seed_list chosen = check->comparison_or_null->chosen;
+    if (check->chosen.count > 0) {
+        const struct seed_list chosen = check->chosen;
         schedule.plan.chosen = chosen;
         schedule.plan.seeds = (struct seed_range){1, chosen.items[chosen.count - 1]};
     }
