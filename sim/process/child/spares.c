@@ -1,3 +1,4 @@
+#define _GNU_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming): environ */
 #include "sim/process/child/spares.h"
 
 #include "sim/os/ending.h"
@@ -14,8 +15,6 @@
 #define MEMORY_MAX (UINT64_C(1) << 30)
 /* Of all JVMs that wait for another launch than the present one. */
 #define IDLE_MEMORY_MAX (UINT64_C(2) << 30)
-
-extern char **environ;
 
 enum slot_state {
     SLOT_EMPTY = 0,
