@@ -1,4 +1,4 @@
-/* A test per clause. Define a test with the head TEST_CLAUSES("GK-02 GK-08", function). It fails
+/* A test per clause. List a test in TEST_MAIN as TEST_CLAUSES("GK-02 GK-08", function). It fails
  * unless it exercises each of those clauses in one of three ways:
  *
  *   - the model passes a CLAUSE_APPLIES probe for it (models/clause_probe.h);
@@ -17,10 +17,10 @@ struct clause_test {
     void (*run)(void **state);
 };
 
-#define TEST_CLAUSES(ids, function)                                                                \
-    static void function(void **state);                                                            \
-    static struct clause_test clauses_of_##function = {ids, function};                             \
-    TEST_DEFINE(function, .test_func = clause_test_run, .initial_state = &clauses_of_##function)
+/* clang-format off */
+#define TEST_CLAUSES(ids, function) \
+    {#function, clause_test_run, NULL, NULL, &(struct clause_test){ids, function}}
+/* clang-format on */
 
 void clause_test_run(void **state);
 

@@ -7,8 +7,9 @@
 
 #define COUNT 200u
 
-UNIT_TEST(searches_agree_with_an_array_after_any_changes)
+static void searches_agree_with_an_array_after_any_changes(void **state)
 {
+    (void)state;
     uint8_t keys[COUNT];
     struct tree_node nodes[COUNT];
     bool present[COUNT] = {false};
@@ -30,3 +31,5 @@ UNIT_TEST(searches_agree_with_an_array_after_any_changes)
         }
     }
 }
+
+TEST_MAIN(tree, TEST(searches_agree_with_an_array_after_any_changes))

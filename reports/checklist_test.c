@@ -60,8 +60,9 @@ static void render(void write(FILE *, const struct report_checklist *), char tex
     assert_int_equal(fclose(file), 0);
 }
 
-UNIT_TEST(a_pass_counts_only_the_cells_that_met_their_failure)
+static void a_pass_counts_only_the_cells_that_met_their_failure(void **state)
 {
+    (void)state;
     char text[4096];
     render(report_checklist_lines, text);
     assert_non_null(strstr(text, "1 call met 1 of 2 failures"));
@@ -75,10 +76,15 @@ UNIT_TEST(a_pass_counts_only_the_cells_that_met_their_failure)
     assert_null(strstr(text, "writer <b>"));
 }
 
-UNIT_TEST(names_stay_text_in_html)
+static void names_stay_text_in_html(void **state)
 {
+    (void)state;
     char text[4096];
     render(report_checklist_html, text);
     assert_null(strstr(text, "<b>"));
     assert_non_null(strstr(text, "loss/&lt;b&gt;"));
 }
+
+TEST_MAIN(report_checklist,
+          TEST(a_pass_counts_only_the_cells_that_met_their_failure),
+          TEST(names_stay_text_in_html))

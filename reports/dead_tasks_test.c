@@ -29,8 +29,9 @@ static struct report_violation finding(const char *id, uint32_t severity, uint64
                                      .summary.title = "title"};
 }
 
-UNIT_TEST(dead_tasks_follow_other_harm_in_one_table)
+static void dead_tasks_follow_other_harm_in_one_table(void **state)
 {
+    (void)state;
     struct report_violation all[] = {finding("stall/InsertAll/task-dies", 5, 1),
                                      finding("stall/put/hangs", 5, 2),
                                      finding("stall/task-dies", 5, 3),
@@ -59,8 +60,9 @@ static struct report_cell cell_of(const char *site, const char *failure, bool di
                                 .finding = dies ? "stall/Query/task-dies" : ""};
 }
 
-UNIT_TEST(sites_are_listed_only_if_they_react_differently)
+static void sites_are_listed_only_if_they_react_differently(void **state)
 {
+    (void)state;
     const struct report_violation dead = finding("stall/Query/task-dies", 5, 1);
     struct report_cell cells[] = {cell_of("DELETE", "http_429", true),
                                   cell_of("DELETE", "timeout", true),
@@ -79,3 +81,7 @@ UNIT_TEST(sites_are_listed_only_if_they_react_differently)
                            "                          site: MERGE\n"
                            "                          dies there of: timeout\n"));
 }
+
+TEST_MAIN(dead_tasks,
+          TEST(dead_tasks_follow_other_harm_in_one_table),
+          TEST(sites_are_listed_only_if_they_react_differently))

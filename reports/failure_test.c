@@ -23,8 +23,9 @@ static void take(void *context, enum failure_part part, const char *line)
     (void)strcat(taken->text, "\n");
 }
 
-UNIT_TEST(a_violation_is_told_in_its_lines)
+static void a_violation_is_told_in_its_lines(void **state)
 {
+    (void)state;
     struct taken taken = {0};
     failure_lines(&kit_violations[0], &taken, take);
     assert_string_equal(taken.text,
@@ -36,8 +37,9 @@ UNIT_TEST(a_violation_is_told_in_its_lines)
                         "    replay: sinkproof replay 'a b' --seed 13\n");
 }
 
-UNIT_TEST(a_known_violation_says_so)
+static void a_known_violation_says_so(void **state)
 {
+    (void)state;
     struct taken taken = {0};
     failure_lines(&kit_violations[1], &taken, take);
     assert_string_equal(taken.text,
@@ -49,8 +51,9 @@ UNIT_TEST(a_known_violation_says_so)
     assert_string_equal(taken.text, "  broken: crash, seed 14, signal 11 (known)\n");
 }
 
-UNIT_TEST(however_many_choices_there_are_the_lines_are_twelve)
+static void however_many_choices_there_are_the_lines_are_twelve(void **state)
 {
+    (void)state;
     static const char *const many[] = {"1", "2", "3", "4", "5", "6", "7", "8", "9"};
     struct taken taken = {0};
     struct report_violation violation = kit_violations[0];
@@ -75,8 +78,9 @@ assert_same(const struct report_violation *a, const struct report_violation *b, 
 
 /* Goal: a failure found again is the same, whichever seed and build find it, and whatever its message
  * says; another one is another. */
-UNIT_TEST(a_fingerprint_is_of_what_fails_and_how)
+static void a_fingerprint_is_of_what_fails_and_how(void **state)
 {
+    (void)state;
     static const char *const other_oracles[] = {"at-least-once", "ownership"};
     struct report_violation other = kit_violations[0];
     other.seed = 99;
@@ -100,3 +104,9 @@ UNIT_TEST(a_fingerprint_is_of_what_fails_and_how)
     failure_fingerprint("y", &kit_violations[0], there);
     assert_string_not_equal(here, there);
 }
+
+TEST_MAIN(failure,
+          TEST(a_violation_is_told_in_its_lines),
+          TEST(a_known_violation_says_so),
+          TEST(however_many_choices_there_are_the_lines_are_twelve),
+          TEST(a_fingerprint_is_of_what_fails_and_how))

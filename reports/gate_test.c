@@ -128,8 +128,9 @@ static const char *text_report(const struct report_gate *gate)
 
 /* Goal: verdict, deciding rule, ratios and their parts stand on the line of a cell; a cell without a verdict
  * says why; every number of the model is named with its kind and source. */
-UNIT_TEST(a_person_reads_verdict_rule_ratios_and_assumptions)
+static void a_person_reads_verdict_rule_ratios_and_assumptions(void **state)
 {
+    (void)state;
     static const char *const lines[] = {
         "costs \"toy\": nothing real (digest 0x0000000000000012)\n",
         "  leg_ns                 2050000\n      MEASURED: a probe\n",
@@ -157,8 +158,9 @@ UNIT_TEST(a_person_reads_verdict_rule_ratios_and_assumptions)
     }
 }
 
-UNIT_TEST(a_refused_connector_has_no_cells)
+static void a_refused_connector_has_no_cells(void **state)
 {
+    (void)state;
     struct sheet sheet;
     fill(&sheet);
     sheet.candidate.refused = "stage 1 says DECLINE";
@@ -167,8 +169,9 @@ UNIT_TEST(a_refused_connector_has_no_cells)
     assert_null(strstr(said, "GENERAL"));
 }
 
-UNIT_TEST(published_sets_alone_have_no_head)
+static void published_sets_alone_have_no_head(void **state)
 {
+    (void)state;
     struct sheet sheet;
     fill(&sheet);
     sheet.gate.candidate_count = 0;
@@ -192,8 +195,9 @@ static const char *text_of(json_t *object, const char *key)
 }
 
 /* Goal: a program finds every figure under its own name, raw repetitions included. */
-UNIT_TEST(a_program_reads_every_figure)
+static void a_program_reads_every_figure(void **state)
 {
+    (void)state;
     struct sheet sheet;
     fill(&sheet);
     FILE *file = tmpfile();
@@ -227,3 +231,9 @@ UNIT_TEST(a_program_reads_every_figure)
     assert_string_equal(text_of(published, "kind"), "MEASURED");
     json_decref(root);
 }
+
+TEST_MAIN(gate,
+          TEST(a_person_reads_verdict_rule_ratios_and_assumptions),
+          TEST(a_refused_connector_has_no_cells),
+          TEST(published_sets_alone_have_no_head),
+          TEST(a_program_reads_every_figure))

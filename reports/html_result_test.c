@@ -18,8 +18,9 @@ quote_two_lines(const struct report_violation *violation, void *context, failure
     take(context, FAILURE_PART_PLAIN, "  >    7 |     ack()");
 }
 
-UNIT_TEST(the_line_to_look_at_is_quoted_as_text)
+static void the_line_to_look_at_is_quoted_as_text(void **state)
 {
+    (void)state;
     struct report_violation violation = kit_violations[0];
     violation.source_or_null = &(struct report_source){"w.py", 7, 7, "w.py:7 (handle)"};
     struct report_run run = kit_failing();
@@ -34,8 +35,9 @@ UNIT_TEST(the_line_to_look_at_is_quoted_as_text)
 }
 
 /* Five rows stay above the decisive one, and a sixth because its request ends among them. */
-UNIT_TEST(rows_well_before_the_decisive_one_are_folded)
+static void rows_well_before_the_decisive_one_are_folded(void **state)
 {
+    (void)state;
     const char *const lanes[] = {"source"};
     struct report_row rows[14];
     for (size_t i = 0; i < 14; i++) {
@@ -58,8 +60,9 @@ UNIT_TEST(rows_well_before_the_decisive_one_are_folded)
     free(page);
 }
 
-UNIT_TEST(a_long_list_is_folded_and_keeps_every_item)
+static void a_long_list_is_folded_and_keeps_every_item(void **state)
 {
+    (void)state;
     const char *const choices[] = {"a", "b", "c", "d", "e", "f", "g", "h"};
     struct report_violation violation = kit_violations[0];
     violation.choices = choices;
@@ -76,8 +79,9 @@ UNIT_TEST(a_long_list_is_folded_and_keeps_every_item)
     free(page);
 }
 
-UNIT_TEST(a_band_covers_its_row_and_not_the_gap_after_it)
+static void a_band_covers_its_row_and_not_the_gap_after_it(void **state)
 {
+    (void)state;
     const char *const lanes[] = {"source"};
     const struct report_row rows[] = {
         {.kind = REPORT_ROW_EVENT, .words = "one line", .is_decisive = true},
@@ -95,8 +99,9 @@ UNIT_TEST(a_band_covers_its_row_and_not_the_gap_after_it)
     free(page);
 }
 
-UNIT_TEST(a_label_breaks_between_words)
+static void a_label_breaks_between_words(void **state)
 {
+    (void)state;
     const char *const lanes[] = {"source"};
     const struct report_row row = {.kind = REPORT_ROW_EVENT,
                                    .words = "fails with ConcurrentModificationException in "
@@ -110,3 +115,10 @@ UNIT_TEST(a_label_breaks_between_words)
     assert_non_null(strstr(page, ">BufferedOrdersWriter<"));
     free(page);
 }
+
+TEST_MAIN(html_result,
+          TEST(the_line_to_look_at_is_quoted_as_text),
+          TEST(rows_well_before_the_decisive_one_are_folded),
+          TEST(a_label_breaks_between_words),
+          TEST(a_long_list_is_folded_and_keeps_every_item),
+          TEST(a_band_covers_its_row_and_not_the_gap_after_it))

@@ -101,8 +101,9 @@ static const char *text_of(json_t *object, const char *key)
     return text;
 }
 
-UNIT_TEST(an_exploration_has_exactly_its_fields)
+static void an_exploration_has_exactly_its_fields(void **state)
 {
+    (void)state;
     const struct report_explored explored[] = {
         {.run = run, .deviations = 2, .levels = {1, 3, 5}, .distinct = 8},
         {.run = run, .is_states = true, .distinct = 8, .traces_or_null = "x.traces"},
@@ -127,8 +128,9 @@ UNIT_TEST(an_exploration_has_exactly_its_fields)
     json_decref(root);
 }
 
-UNIT_TEST(a_run_has_exactly_its_fields)
+static void a_run_has_exactly_its_fields(void **state)
 {
+    (void)state;
     FILE *file = tmpfile();
     assert_non_null(file);
     assert_true(report_json_runs(file, &run, 1));
@@ -149,8 +151,9 @@ UNIT_TEST(a_run_has_exactly_its_fields)
     json_decref(root);
 }
 
-UNIT_TEST(a_claim_has_exactly_its_fields)
+static void a_claim_has_exactly_its_fields(void **state)
 {
+    (void)state;
     const struct report_claim claims[] = {
         {.id = "A-1",
          .sink = "s",
@@ -219,8 +222,9 @@ UNIT_TEST(a_claim_has_exactly_its_fields)
     json_decref(root);
 }
 
-UNIT_TEST(a_mutant_and_a_metric_have_exactly_their_fields)
+static void a_mutant_and_a_metric_have_exactly_their_fields(void **state)
 {
+    (void)state;
     const struct report_mutant mutant = {
         .name = "m-x-01",
         .target = "engine",
@@ -260,8 +264,9 @@ UNIT_TEST(a_mutant_and_a_metric_have_exactly_their_fields)
     json_decref(root);
 }
 
-UNIT_TEST(an_explanation_has_exactly_its_fields)
+static void an_explanation_has_exactly_its_fields(void **state)
 {
+    (void)state;
     const struct report_choice choice = {
         .line = "a/writer0#1 = b (1/2)",
         .when = "at 1.000 s",
@@ -314,8 +319,9 @@ UNIT_TEST(an_explanation_has_exactly_its_fields)
 
 /* Goal: a kept tape tells its verdicts then and now, and what was tried near it only where that was
  * done. */
-UNIT_TEST(an_entry_has_exactly_its_fields)
+static void an_entry_has_exactly_its_fields(void **state)
 {
+    (void)state;
     struct report_entry entries[] = {entry, entry};
     FILE *file = tmpfile();
     assert_non_null(file);
@@ -340,8 +346,9 @@ UNIT_TEST(an_entry_has_exactly_its_fields)
     json_decref(root);
 }
 
-UNIT_TEST(text_that_is_not_utf8_does_not_spoil_a_file)
+static void text_that_is_not_utf8_does_not_spoil_a_file(void **state)
 {
+    (void)state;
     struct report_run odd = run;
     odd.scenario = "\xff\xfe";
     FILE *file = tmpfile();
@@ -350,8 +357,9 @@ UNIT_TEST(text_that_is_not_utf8_does_not_spoil_a_file)
     json_decref(read_back(file));
 }
 
-UNIT_TEST(a_stream_that_takes_nothing_is_told)
+static void a_stream_that_takes_nothing_is_told(void **state)
 {
+    (void)state;
     FILE *file = fopen("/dev/full", "w");
     if (file == NULL) {
         skip();
@@ -360,3 +368,13 @@ UNIT_TEST(a_stream_that_takes_nothing_is_told)
     assert_false(report_json_runs(file, &run, 1));
     (void)fclose(file);
 }
+
+TEST_MAIN(json,
+          TEST(an_exploration_has_exactly_its_fields),
+          TEST(a_run_has_exactly_its_fields),
+          TEST(a_claim_has_exactly_its_fields),
+          TEST(a_mutant_and_a_metric_have_exactly_their_fields),
+          TEST(an_explanation_has_exactly_its_fields),
+          TEST(an_entry_has_exactly_its_fields),
+          TEST(text_that_is_not_utf8_does_not_spoil_a_file),
+          TEST(a_stream_that_takes_nothing_is_told))

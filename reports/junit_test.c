@@ -23,8 +23,9 @@ static void assert_says(const struct report_run *run, const char *part)
     free(text);
 }
 
-UNIT_TEST(a_failing_sweep_is_this_file)
+static void a_failing_sweep_is_this_file(void **state)
 {
+    (void)state;
     const struct report_run run = kit_failing();
     FILE *file = tmpfile();
     assert_non_null(file);
@@ -32,8 +33,9 @@ UNIT_TEST(a_failing_sweep_is_this_file)
     kit_assert_golden(file, "failing.junit.xml");
 }
 
-UNIT_TEST(a_case_stands_for_each_property_and_passes_where_nothing_is_wrong)
+static void a_case_stands_for_each_property_and_passes_where_nothing_is_wrong(void **state)
 {
+    (void)state;
     const struct report_run run = kit_holding();
     assert_says(&run, "<testsuites name=\"sinkproof\" tests=\"3\" failures=\"0\" errors=\"0\">");
     assert_says(&run, "name=\"at-least-once (documented)\"/>");
@@ -41,8 +43,9 @@ UNIT_TEST(a_case_stands_for_each_property_and_passes_where_nothing_is_wrong)
     assert_says(&run, "name=\"verdict (documented)\"/>");
 }
 
-UNIT_TEST(what_was_asked_for_is_no_failure)
+static void what_was_asked_for_is_no_failure(void **state)
 {
+    (void)state;
     struct report_run run = kit_failing();
     run.expected = REPORT_FAILS;
     run.as_expected = true;
@@ -51,8 +54,9 @@ UNIT_TEST(what_was_asked_for_is_no_failure)
 
 /* Goal: broken by another oracle than the one that is asked for is a failure of that oracle and of the
  * verdict. */
-UNIT_TEST(what_was_not_asked_for_is_one_also_where_a_failure_is_expected)
+static void what_was_not_asked_for_is_one_also_where_a_failure_is_expected(void **state)
 {
+    (void)state;
     struct report_run run = kit_failing();
     run.expected = REPORT_FAILS;
     run.verdict = REPORT_INCONCLUSIVE;
@@ -60,8 +64,9 @@ UNIT_TEST(what_was_not_asked_for_is_one_also_where_a_failure_is_expected)
     assert_says(&run, "tests=\"3\" failures=\"2\" errors=\"0\" skipped=\"0\"");
 }
 
-UNIT_TEST(too_little_tried_fails_the_verdict_alone)
+static void too_little_tried_fails_the_verdict_alone(void **state)
 {
+    (void)state;
     const struct report_run run = kit_inconclusive();
     assert_says(&run, "tests=\"3\" failures=\"1\" errors=\"0\" skipped=\"0\"");
     assert_says(&run,
@@ -69,15 +74,17 @@ UNIT_TEST(too_little_tried_fails_the_verdict_alone)
                 "  missing: 12 counted runs of 40, wanted: 20\n");
 }
 
-UNIT_TEST(a_limit_is_an_error)
+static void a_limit_is_an_error(void **state)
 {
+    (void)state;
     const struct report_run run = kit_limited();
     assert_says(&run, "tests=\"3\" failures=\"0\" errors=\"1\" skipped=\"0\"");
     assert_says(&run, "a limit ended 2 runs: seed 3: events used up");
 }
 
-UNIT_TEST(what_is_known_is_skipped)
+static void what_is_known_is_skipped(void **state)
 {
+    (void)state;
     struct report_run run = kit_inconclusive();
     run.novelty = REPORT_NOVELTY_KNOWN;
     assert_says(&run, "tests=\"3\" failures=\"0\" errors=\"0\" skipped=\"1\"");
@@ -87,8 +94,9 @@ UNIT_TEST(what_is_known_is_skipped)
     assert_says(&run, "tests=\"4\" failures=\"0\" errors=\"0\" skipped=\"1\"");
 }
 
-UNIT_TEST(a_claim_is_a_case)
+static void a_claim_is_a_case(void **state)
 {
+    (void)state;
     const struct report_claim claims[] = {
         {.id = "A-1",
          .sink = "s",
@@ -128,8 +136,9 @@ UNIT_TEST(a_claim_is_a_case)
     free(text);
 }
 
-UNIT_TEST(a_stream_that_takes_nothing_is_told)
+static void a_stream_that_takes_nothing_is_told(void **state)
 {
+    (void)state;
     const struct report_run run = kit_failing();
     FILE *file = fopen("/dev/full", "w");
     if (file == NULL) {
@@ -139,3 +148,14 @@ UNIT_TEST(a_stream_that_takes_nothing_is_told)
     assert_false(report_junit_runs(file, &run, 1));
     (void)fclose(file);
 }
+
+TEST_MAIN(junit,
+          TEST(a_failing_sweep_is_this_file),
+          TEST(a_case_stands_for_each_property_and_passes_where_nothing_is_wrong),
+          TEST(what_was_asked_for_is_no_failure),
+          TEST(what_was_not_asked_for_is_one_also_where_a_failure_is_expected),
+          TEST(too_little_tried_fails_the_verdict_alone),
+          TEST(a_limit_is_an_error),
+          TEST(what_is_known_is_skipped),
+          TEST(a_claim_is_a_case),
+          TEST(a_stream_that_takes_nothing_is_told))

@@ -137,10 +137,11 @@ static size_t count_of(const char *text, const char *part)
     return count;
 }
 
-UNIT_TEST(a_certificate_says_what_was_done_and_what_that_leaves_open)
+static void a_certificate_says_what_was_done_and_what_that_leaves_open(void **state)
 {
     struct report_lines lines;
     char line[REPORT_LINE_SIZE];
+    (void)state;
     report_claim_done(&claims[0], &lines);
     assert_int_equal(lines.count, 4);
     assert_string_equal(lines.lines[0],
@@ -164,10 +165,11 @@ UNIT_TEST(a_certificate_says_what_was_done_and_what_that_leaves_open)
     assert_string_equal(report_claim_verdict(&claims[1]), "inconclusive");
 }
 
-UNIT_TEST(markdown_is_a_table_per_sink_with_nothing_that_differs_by_time)
+static void markdown_is_a_table_per_sink_with_nothing_that_differs_by_time(void **state)
 {
     const struct report_matrix matrix = matrix_of(NULL);
     char *text = written(report_markdown_matrix, &matrix);
+    (void)state;
     must_say(text,
              "**1 of 2** claims came out as claimed. sinkproof 1.2.3, clauses "
              "`0x0000000000000042`");
@@ -182,11 +184,12 @@ UNIT_TEST(markdown_is_a_table_per_sink_with_nothing_that_differs_by_time)
     free(text);
 }
 
-UNIT_TEST(the_page_is_the_same_for_the_same_records_and_takes_no_text_for_markup)
+static void the_page_is_the_same_for_the_same_records_and_takes_no_text_for_markup(void **state)
 {
     const struct report_matrix matrix = matrix_of(NULL);
     char *text = written(report_html_matrix, &matrix);
     char *again = written(report_html_matrix, &matrix);
+    (void)state;
     assert_string_equal(text, again);
     must_say(text, "<strong>1 of 2</strong> claims came out as claimed");
     must_say(text, "&lt;img src=x onerror=alert(1)&gt; &amp; &quot;quotes&quot;");
@@ -205,7 +208,7 @@ UNIT_TEST(the_page_is_the_same_for_the_same_records_and_takes_no_text_for_markup
 }
 
 /* A request whose answer is lost, a crash, and a row that decides. */
-UNIT_TEST(lanes_show_what_was_done_and_what_was_learnt)
+static void lanes_show_what_was_done_and_what_was_learnt(void **state)
 {
     static const char *const lanes[] = {"source", "subtask 0", "coordinator", "a&b"};
     static const struct report_row rows[] = {
@@ -245,6 +248,7 @@ UNIT_TEST(lanes_show_what_was_done_and_what_was_learnt)
                                                  .parting = 2};
     const struct report_matrix matrix = matrix_of(evidence);
     char *text = written(report_html_matrix, &matrix);
+    (void)state;
     must_say(text, "<figure class=\"lanes fails\">");
     must_say(text, "aria-labelledby=\"t-f-A-2\"");
     must_say(text, "&lt;it&gt; exists: this");
@@ -258,7 +262,7 @@ UNIT_TEST(lanes_show_what_was_done_and_what_was_learnt)
     free(text);
 }
 
-UNIT_TEST(two_runs_part_at_the_first_row_that_differs)
+static void two_runs_part_at_the_first_row_that_differs(void **state)
 {
     const struct report_row a[] = {{.words = "x"}, {.words = "y", .time_ns = 1}, {.words = "z"}};
     const struct report_row b[] = {{.words = "x"}, {.words = "y", .time_ns = 2}};
@@ -266,15 +270,17 @@ UNIT_TEST(two_runs_part_at_the_first_row_that_differs)
     const struct report_timeline left = {.lanes = lanes, .rows = a, .row_count = 3};
     const struct report_timeline right = {.lanes = lanes, .rows = b, .row_count = 2};
     const struct report_timeline shorter = {.lanes = lanes, .rows = a, .row_count = 2};
+    (void)state;
     assert_int_equal(report_timeline_parting(&left, &right), 1);
     assert_int_equal(report_timeline_parting(&left, &shorter), 2);
     assert_int_equal(report_timeline_parting(&left, &left), 3);
 }
 
-UNIT_TEST(durations_and_numbers_are_for_people)
+static void durations_and_numbers_are_for_people(void **state)
 {
     char text[REPORT_DURATION_SIZE];
     char number[REPORT_NUMBER_SIZE];
+    (void)state;
     report_duration(UINT64_C(87020000000000), text);
     assert_string_equal(text, "24 h 10 min");
     report_duration(UINT64_C(3001000000), text);
@@ -290,3 +296,11 @@ UNIT_TEST(durations_and_numbers_are_for_people)
     report_number(1234567, number);
     assert_string_equal(number, "1,234,567");
 }
+
+TEST_MAIN(matrix,
+          TEST(a_certificate_says_what_was_done_and_what_that_leaves_open),
+          TEST(markdown_is_a_table_per_sink_with_nothing_that_differs_by_time),
+          TEST(the_page_is_the_same_for_the_same_records_and_takes_no_text_for_markup),
+          TEST(lanes_show_what_was_done_and_what_was_learnt),
+          TEST(two_runs_part_at_the_first_row_that_differs),
+          TEST(durations_and_numbers_are_for_people))

@@ -28,8 +28,9 @@ static void assert_has(const char *text, const char *part)
     }
 }
 
-UNIT_TEST(a_plain_pass_says_what_it_tried_and_assumes)
+static void a_plain_pass_says_what_it_tried_and_assumes(void **state)
 {
+    (void)state;
     const struct report_condition conditions[] = {
         {.name = "restarts", .sentence = "it restarts", .state = "assumed"},
         {.name = "latest-state", .sentence = "it restores, and replays", .state = "assumed"},
@@ -47,8 +48,9 @@ UNIT_TEST(a_plain_pass_says_what_it_tried_and_assumes)
     free(text);
 }
 
-UNIT_TEST(a_brief_pass_keeps_what_limits_it)
+static void a_brief_pass_keeps_what_limits_it(void **state)
 {
+    (void)state;
     const struct report_condition conditions[] = {
         {.name = "latest-state", .sentence = "it restores", .state = "assumed"},
         {.name = "commits-kept", .sentence = "commits stay", .state = "assumed"},
@@ -86,8 +88,9 @@ UNIT_TEST(a_brief_pass_keeps_what_limits_it)
     free(text);
 }
 
-UNIT_TEST(a_pass_names_the_conditions_that_settings_decide)
+static void a_pass_names_the_conditions_that_settings_decide(void **state)
 {
+    (void)state;
     const struct report_condition conditions[] = {
         {.name = "exactly-once-barriers", .sentence = "barriers align", .state = "assumed"},
         {.name = "commits-kept", .sentence = "commits stay", .state = "lifted"},
@@ -103,8 +106,9 @@ UNIT_TEST(a_pass_names_the_conditions_that_settings_decide)
     free(text);
 }
 
-UNIT_TEST(each_limit_has_its_own_line_and_is_whole)
+static void each_limit_has_its_own_line_and_is_whole(void **state)
 {
+    (void)state;
     char advice[LONG] = {0};
     memset(advice, 'x', LONG - 1);
     const struct report_scope scope = {
@@ -125,8 +129,9 @@ UNIT_TEST(each_limit_has_its_own_line_and_is_whole)
     free(text);
 }
 
-UNIT_TEST(a_pass_names_what_its_user_can_change_and_counts_nothing_else)
+static void a_pass_names_what_its_user_can_change_and_counts_nothing_else(void **state)
 {
+    (void)state;
     const char *const untested[] = {"large rows", "a missing volatile"};
     const struct report_source unreached[] = {
         {.words = "A:1"}, {.words = "A:2"}, {.words = "A:3"}, {.words = "A:4"}};
@@ -160,8 +165,9 @@ UNIT_TEST(a_pass_names_what_its_user_can_change_and_counts_nothing_else)
     free(text);
 }
 
-UNIT_TEST(only_a_whole_check_says_that_it_holds)
+static void only_a_whole_check_says_that_it_holds(void **state)
 {
+    (void)state;
     struct report_scope scope = {.guarantee = "at-least-once", .places_or_null = "orders"};
     const struct report_run run = {.scenario = "check/worker",
                                    .verdict = REPORT_HOLDS,
@@ -180,4 +186,17 @@ UNIT_TEST(only_a_whole_check_says_that_it_holds)
                "check/worker: no finding: at-least-once, in 2 runs\n  judged:     loss, stalls; in "
                "orders\n");
     free(text);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_plain_pass_says_what_it_tried_and_assumes),
+        cmocka_unit_test(only_a_whole_check_says_that_it_holds),
+        cmocka_unit_test(a_brief_pass_keeps_what_limits_it),
+        cmocka_unit_test(a_pass_names_the_conditions_that_settings_decide),
+        cmocka_unit_test(each_limit_has_its_own_line_and_is_whole),
+        cmocka_unit_test(a_pass_names_what_its_user_can_change_and_counts_nothing_else),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
 }

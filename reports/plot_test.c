@@ -38,8 +38,9 @@ static const struct report_plot plot = {
     .stretch_label = "down",
 };
 
-UNIT_TEST(a_table_holds_integers_and_names_what_they_are)
+static void a_table_holds_integers_and_names_what_they_are(void **state)
 {
+    (void)state;
     FILE *file = tmpfile();
     assert_non_null(file);
     assert_true(report_plot_table(file, &plot));
@@ -48,16 +49,18 @@ UNIT_TEST(a_table_holds_integers_and_names_what_they_are)
 
 /* Goal: a name draws what it is called, and runs nothing: gnuplot substitutes backquotes everywhere but
  * in single quotes. */
-UNIT_TEST(a_script_quotes_what_it_is_given)
+static void a_script_quotes_what_it_is_given(void **state)
 {
+    (void)state;
     FILE *file = tmpfile();
     assert_non_null(file);
     assert_true(report_plot_script(file, &plot));
     kit_assert_golden(file, "plot.gp");
 }
 
-UNIT_TEST(a_linear_axis_begins_at_zero_even_where_all_is_zero)
+static void a_linear_axis_begins_at_zero_even_where_all_is_zero(void **state)
 {
+    (void)state;
     struct report_series flat = series[2];
     struct report_plot zero = plot;
     static const uint64_t nothing[] = {0};
@@ -74,8 +77,9 @@ UNIT_TEST(a_linear_axis_begins_at_zero_even_where_all_is_zero)
     free(text);
 }
 
-UNIT_TEST(a_stream_that_takes_nothing_is_told)
+static void a_stream_that_takes_nothing_is_told(void **state)
 {
+    (void)state;
     FILE *file = fopen("/dev/full", "w");
     if (file == NULL) {
         skip();
@@ -85,3 +89,9 @@ UNIT_TEST(a_stream_that_takes_nothing_is_told)
     assert_false(report_plot_script(file, &plot));
     (void)fclose(file);
 }
+
+TEST_MAIN(plot,
+          TEST(a_table_holds_integers_and_names_what_they_are),
+          TEST(a_script_quotes_what_it_is_given),
+          TEST(a_linear_axis_begins_at_zero_even_where_all_is_zero),
+          TEST(a_stream_that_takes_nothing_is_told))

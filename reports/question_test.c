@@ -15,8 +15,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-UNIT_TEST(every_format_has_the_id_and_the_rows)
+static void every_format_has_the_id_and_the_rows(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     const struct report_scope scope = {.guarantee = "at-least-once"};
     struct report_run run = {.scenario = "check/worker",
@@ -61,8 +62,9 @@ UNIT_TEST(every_format_has_the_id_and_the_rows)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(different_names_get_different_ids)
+static void different_names_get_different_ids(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     assert_string_not_equal(question_id(&texts, "changes/\xc3\xa4"),
                             question_id(&texts, "changes/\xc3\xb6"));
@@ -72,3 +74,7 @@ UNIT_TEST(different_names_get_different_ids)
     assert_string_equal(question_id(&texts, id), id);
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(question,
+          TEST(every_format_has_the_id_and_the_rows),
+          TEST(different_names_get_different_ids))

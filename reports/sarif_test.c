@@ -33,8 +33,9 @@ static FILE *written(const struct report_run *runs, size_t count)
     return file;
 }
 
-UNIT_TEST(a_failing_sweep_is_this_file)
+static void a_failing_sweep_is_this_file(void **state)
 {
+    (void)state;
     struct report_run run = kit_failing();
     run.violation_count = 1;
     kit_assert_golden(written(&run, 1), "failing.sarif");
@@ -60,8 +61,9 @@ static void assert_text(json_t *object, const char *key, const char *expected)
     assert_string_equal(json_string_value(json_object_get(object, key)), expected);
 }
 
-UNIT_TEST(what_was_asked_for_is_no_result)
+static void what_was_asked_for_is_no_result(void **state)
 {
+    (void)state;
     json_t *root = NULL;
     struct report_run run = kit_failing();
     run.expected = REPORT_FAILS;
@@ -70,8 +72,9 @@ UNIT_TEST(what_was_asked_for_is_no_result)
     json_decref(root);
 }
 
-UNIT_TEST(a_result_names_its_rule_and_whether_it_is_new)
+static void a_result_names_its_rule_and_whether_it_is_new(void **state)
 {
+    (void)state;
     json_t *root = NULL;
     struct report_violation violations[2] = {kit_violations[0], kit_violations[1]};
     struct report_run run = kit_failing();
@@ -92,8 +95,9 @@ UNIT_TEST(a_result_names_its_rule_and_whether_it_is_new)
 }
 
 /* Goal: a verdict without a violation is a result, too, of a rule of its own. */
-UNIT_TEST(an_inconclusive_verdict_is_a_result)
+static void an_inconclusive_verdict_is_a_result(void **state)
 {
+    (void)state;
     json_t *root = NULL;
     const struct report_run run = kit_inconclusive();
     json_t *results = results_of(&run, &root);
@@ -108,8 +112,9 @@ UNIT_TEST(an_inconclusive_verdict_is_a_result)
 }
 
 /* Goal: a path that is not below the current folder is a whole URI, and odd ones are escaped. */
-UNIT_TEST(a_scenario_lies_at_a_uri)
+static void a_scenario_lies_at_a_uri(void **state)
 {
+    (void)state;
     json_t *root = NULL;
     struct report_run run = kit_inconclusive();
     run.file = "/a b/x.json";
@@ -121,8 +126,9 @@ UNIT_TEST(a_scenario_lies_at_a_uri)
     json_decref(root);
 }
 
-UNIT_TEST(text_is_neither_a_link_nor_a_placeholder)
+static void text_is_neither_a_link_nor_a_placeholder(void **state)
 {
+    (void)state;
     json_t *root = NULL;
     struct report_run run = kit_inconclusive();
     run.shortfalls = (const char *const[]){"[see](https://example.com) {0}"};
@@ -132,8 +138,9 @@ UNIT_TEST(text_is_neither_a_link_nor_a_placeholder)
     json_decref(root);
 }
 
-UNIT_TEST(a_stream_that_takes_nothing_is_told)
+static void a_stream_that_takes_nothing_is_told(void **state)
 {
+    (void)state;
     const struct report_run run = kit_failing();
     const struct report_sarif sarif = {.version = "", .clauses = "", .runs = &run, .run_count = 1};
     FILE *file = fopen("/dev/full", "w");
@@ -144,3 +151,12 @@ UNIT_TEST(a_stream_that_takes_nothing_is_told)
     assert_false(report_sarif_runs(file, &sarif));
     (void)fclose(file);
 }
+
+TEST_MAIN(sarif,
+          TEST(a_failing_sweep_is_this_file),
+          TEST(what_was_asked_for_is_no_result),
+          TEST(a_result_names_its_rule_and_whether_it_is_new),
+          TEST(an_inconclusive_verdict_is_a_result),
+          TEST(a_scenario_lies_at_a_uri),
+          TEST(text_is_neither_a_link_nor_a_placeholder),
+          TEST(a_stream_that_takes_nothing_is_told))

@@ -40,8 +40,9 @@ static struct report_violation finding_with(const struct report_outline *outline
     return violation;
 }
 
-UNIT_TEST(the_chain_gives_up_its_least_important_steps)
+static void the_chain_gives_up_its_least_important_steps(void **state)
 {
+    (void)state;
     struct report_step steps[40] = {{1500, "the first flush", 1}, {189433, "the restart", 2}};
     for (uint32_t i = 2; i < 39; i++) {
         steps[i] = (struct report_step){3720000, "a retry", i + 1};
@@ -60,8 +61,9 @@ UNIT_TEST(the_chain_gives_up_its_least_important_steps)
     assert_non_null(strstr(page.text, "    >  1d 01h  the error\n"));
 }
 
-UNIT_TEST(long_text_is_cut_visibly_and_a_command_is_not)
+static void long_text_is_cut_visibly_and_a_command_is_not(void **state)
 {
+    (void)state;
     for (size_t word = 1; word < 150; word++) {
         char text[1200] = "\033[2J";
         for (size_t i = 2; i < 590; i++) {
@@ -78,8 +80,9 @@ UNIT_TEST(long_text_is_cut_visibly_and_a_command_is_not)
     }
 }
 
-UNIT_TEST(a_brief_has_the_place_the_main_steps_and_the_remedy)
+static void a_brief_has_the_place_the_main_steps_and_the_remedy(void **state)
 {
+    (void)state;
     struct report_step steps[20] = {{1500, "the error", 0}};
     for (uint32_t i = 1; i < ARRAY_COUNT(steps); i++) {
         steps[i] = (struct report_step){2000, "a retry", i};
@@ -116,3 +119,8 @@ UNIT_TEST(a_brief_has_the_place_the_main_steps_and_the_remedy)
     assert_non_null(strstr(page.text, "triggers: restart, timeout\n    look at: a.py:7\n"));
     assert_non_null(strstr(page.text, "to accept it, replace line 3 with:"));
 }
+
+TEST_MAIN(screen,
+          TEST(a_brief_has_the_place_the_main_steps_and_the_remedy),
+          TEST(the_chain_gives_up_its_least_important_steps),
+          TEST(long_text_is_cut_visibly_and_a_command_is_not))

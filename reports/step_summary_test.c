@@ -9,8 +9,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-UNIT_TEST(a_summary_is_the_text_of_the_terminal)
+static void a_summary_is_the_text_of_the_terminal(void **state)
 {
+    (void)state;
     const struct report_run runs[] = {kit_failing(), kit_holding(), kit_inconclusive()};
     FILE *file = tmpfile();
     assert_non_null(file);
@@ -19,8 +20,9 @@ UNIT_TEST(a_summary_is_the_text_of_the_terminal)
 }
 
 /* Goal: a summary has a size that it may not exceed. */
-UNIT_TEST(a_long_report_is_cut_at_the_end_of_a_line)
+static void a_long_report_is_cut_at_the_end_of_a_line(void **state)
 {
+    (void)state;
     const size_t count = 4000;
     struct report_run *runs = calloc(count, sizeof *runs);
     assert_non_null(runs);
@@ -37,8 +39,9 @@ UNIT_TEST(a_long_report_is_cut_at_the_end_of_a_line)
     free(runs);
 }
 
-UNIT_TEST(claims_that_are_not_as_expected_are_behind_a_fold)
+static void claims_that_are_not_as_expected_are_behind_a_fold(void **state)
 {
+    (void)state;
     const struct report_claim claims[] = {
         {.as_expected = true},
         {.id = "A-2",
@@ -64,3 +67,8 @@ UNIT_TEST(claims_that_are_not_as_expected_are_behind_a_fold)
                         "  why: broken\n  witness: m\nt&lt;1&gt;\n</pre>\n</details>\n");
     free(text);
 }
+
+TEST_MAIN(step_summary,
+          TEST(a_summary_is_the_text_of_the_terminal),
+          TEST(a_long_report_is_cut_at_the_end_of_a_line),
+          TEST(claims_that_are_not_as_expected_are_behind_a_fold))

@@ -88,8 +88,9 @@ tell_marks(uint64_t counted, size_t violations, size_t never_count, char text[TE
 
 /* Goal: a sweep says what it never reached, where nothing else is wrong and it was more than a spot
  * check. */
-UNIT_TEST(marks_that_were_never_reached_are_told)
+static void marks_that_were_never_reached_are_told(void **state)
 {
+    (void)state;
     char text[TEXT_SIZE];
     tell_marks(500, 0, 3, text);
     assert_non_null(strstr(text,
@@ -114,8 +115,9 @@ static void put_line(void *file, enum failure_part part, const char *line)
 }
 
 /* Goal: a failure takes at most 12 lines with its verdict, however many choices it has. */
-UNIT_TEST(a_failure_has_at_most_twelve_lines)
+static void a_failure_has_at_most_twelve_lines(void **state)
 {
+    (void)state;
     char text[TEXT_SIZE];
     FILE *file = tmpfile();
     assert_non_null(file);
@@ -129,8 +131,9 @@ UNIT_TEST(a_failure_has_at_most_twelve_lines)
     assert_non_null(strstr(text, "replay: sinkproof replay x --seed 24"));
 }
 
-UNIT_TEST(many_failures_are_told_in_a_line_each)
+static void many_failures_are_told_in_a_line_each(void **state)
 {
+    (void)state;
     struct report_violation many[6];
     char text[TEXT_SIZE];
     FILE *file = tmpfile();
@@ -145,8 +148,9 @@ UNIT_TEST(many_failures_are_told_in_a_line_each)
     assert_non_null(strstr(text, "fails (expected holds)"));
 }
 
-UNIT_TEST(what_is_missing_is_told)
+static void what_is_missing_is_told(void **state)
 {
+    (void)state;
     static const char *const shortfalls[] = {"fault crash fired in 0 counted runs, wanted: 20"};
     char text[TEXT_SIZE];
     FILE *file = tmpfile();
@@ -170,8 +174,9 @@ UNIT_TEST(what_is_missing_is_told)
 }
 
 /* The certificate: what was made, within which bound, and how far. */
-UNIT_TEST(a_served_run_names_its_guarantee_and_what_was_judged)
+static void a_served_run_names_its_guarantee_and_what_was_judged(void **state)
 {
+    (void)state;
     static const char *const judged[] = {"at-least-once", "value-intact"};
     static const char *const notes[] = {"judged destination: orders"};
     static const char *const reasons[] = {"no fault fired"};
@@ -197,8 +202,9 @@ UNIT_TEST(a_served_run_names_its_guarantee_and_what_was_judged)
                         "  judged destination: orders\n");
 }
 
-UNIT_TEST(an_exploration_says_what_was_made)
+static void an_exploration_says_what_was_made(void **state)
 {
+    (void)state;
     struct report_explored explored = {
         .run = {.scenario = "x",
                 .profile = "documented",
@@ -235,8 +241,9 @@ UNIT_TEST(an_exploration_says_what_was_made)
     assert_non_null(strstr(text, "whole 64-bit digests"));
 }
 
-UNIT_TEST(the_matrix_tells_why_a_claim_is_not_as_expected)
+static void the_matrix_tells_why_a_claim_is_not_as_expected(void **state)
 {
+    (void)state;
     const struct report_claim claims[] = {
         {.id = "A-1",
          .sink = "a-sink-with-a-name-that-is-long",
@@ -288,8 +295,9 @@ UNIT_TEST(the_matrix_tells_why_a_claim_is_not_as_expected)
     assert_non_null(strstr(text, "2 of 3 claims as expected"));
 }
 
-UNIT_TEST(the_kill_matrix_shows_who_killed_whom)
+static void the_kill_matrix_shows_who_killed_whom(void **state)
 {
+    (void)state;
     const char *test = "test";
     const struct report_mutant mutants[] = {
         {.name = "m-1",
@@ -326,8 +334,9 @@ UNIT_TEST(the_kill_matrix_shows_who_killed_whom)
     assert_non_null(strstr(text, "3 of 4 mutants killed"));
 }
 
-UNIT_TEST(metrics_stand_beside_their_reference)
+static void metrics_stand_beside_their_reference(void **state)
 {
+    (void)state;
     const struct report_metric metrics[] = {
         {.name = "pop_push", .value = 100, .unit = "events/s"},
         {.name = "w1_s_events_per_s",
@@ -346,8 +355,9 @@ UNIT_TEST(metrics_stand_beside_their_reference)
 }
 
 /* Goal: what became of a kept tape stands on its first line, what changed and how to keep it below. */
-UNIT_TEST(an_entry_tells_what_changed_and_how_to_keep_it)
+static void an_entry_tells_what_changed_and_how_to_keep_it(void **state)
 {
+    (void)state;
     static const char *const gone[] = {"site/writer0#1 = a (1/2)"};
     static const char *const come[] = {"site/writer0#2 = a (1/2)"};
     const struct report_entry entry = {
@@ -386,8 +396,9 @@ UNIT_TEST(an_entry_tells_what_changed_and_how_to_keep_it)
 }
 
 /* Goal: an explanation fits a screen, whatever is in it. Method: more of everything than is shown. */
-UNIT_TEST(an_explanation_fits_a_screen)
+static void an_explanation_fits_a_screen(void **state)
 {
+    (void)state;
     char line[400];
     const char *lines[20];
     const char *const as_well[] = {"other (1/2)"};
@@ -454,8 +465,9 @@ UNIT_TEST(an_explanation_fits_a_screen)
 }
 
 /* Goal: colour marks what is to be seen first, and changes nothing else. */
-UNIT_TEST(colours_are_for_verdicts_and_the_first_words)
+static void colours_are_for_verdicts_and_the_first_words(void **state)
 {
+    (void)state;
     char text[TEXT_SIZE];
     struct report_run run = run_with(&violation, 1);
     FILE *file = tmpfile();
@@ -482,8 +494,9 @@ UNIT_TEST(colours_are_for_verdicts_and_the_first_words)
     assert_non_null(strstr(text, "\033[33;1minconclusive\033[0m"));
 }
 
-UNIT_TEST(a_baseline_says_what_is_new_there_and_fixed)
+static void a_baseline_says_what_is_new_there_and_fixed(void **state)
 {
+    (void)state;
     char text[TEXT_SIZE];
     struct report_old_failure old[] = {
         {.scenario = "a",
@@ -510,3 +523,18 @@ UNIT_TEST(a_baseline_says_what_is_new_there_and_fixed)
                         "  fixed: b, profile observed, verdict: fails then, holds now\n"
                         "  not run now: 1 of its scenarios and profiles\n");
 }
+
+TEST_MAIN(text,
+          TEST(marks_that_were_never_reached_are_told),
+          TEST(a_failure_has_at_most_twelve_lines),
+          TEST(many_failures_are_told_in_a_line_each),
+          TEST(what_is_missing_is_told),
+          TEST(a_served_run_names_its_guarantee_and_what_was_judged),
+          TEST(an_exploration_says_what_was_made),
+          TEST(the_matrix_tells_why_a_claim_is_not_as_expected),
+          TEST(the_kill_matrix_shows_who_killed_whom),
+          TEST(an_entry_tells_what_changed_and_how_to_keep_it),
+          TEST(an_explanation_fits_a_screen),
+          TEST(metrics_stand_beside_their_reference),
+          TEST(colours_are_for_verdicts_and_the_first_words),
+          TEST(a_baseline_says_what_is_new_there_and_fixed))

@@ -91,8 +91,9 @@ static char *written(bool as_json)
     return kit_read(file);
 }
 
-UNIT_TEST(points_stand_below_each_other_and_the_worst_comes_first)
+static void points_stand_below_each_other_and_the_worst_comes_first(void **state)
 {
+    (void)state;
     char *text = written(false);
     assert_string_equal(
         text,
@@ -120,8 +121,9 @@ UNIT_TEST(points_stand_below_each_other_and_the_worst_comes_first)
 }
 
 /* Goal: nothing is lost in the file: margins keep their sign and their last nanosecond. */
-UNIT_TEST(the_file_holds_margins_and_tapes)
+static void the_file_holds_margins_and_tapes(void **state)
 {
+    (void)state;
     char *text = written(true);
     static const char *const parts[] = {
         "\"schema\": 1",
@@ -141,3 +143,7 @@ UNIT_TEST(the_file_holds_margins_and_tapes)
     assert_null(strstr(text, "18446744073709551615"));
     free(text);
 }
+
+TEST_MAIN(timing_report,
+          TEST(points_stand_below_each_other_and_the_worst_comes_first),
+          TEST(the_file_holds_margins_and_tapes))

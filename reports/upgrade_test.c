@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-UNIT_TEST(a_verdict_needs_all_that_the_old_side_had_to_cross)
+static void a_verdict_needs_all_that_the_old_side_had_to_cross(void **state)
 {
     static const struct {
         struct report_upgrade counts;
@@ -23,6 +23,7 @@ UNIT_TEST(a_verdict_needs_all_that_the_old_side_had_to_cross)
         {{.upgraded = 9, .state = 9, .rolls_back = true}, false, "the rollback"},
         {{.upgraded = 9, .state = 9, .rolls_back = true, .rolled_back = 1}, false, NULL},
     };
+    (void)state;
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
         const char *doubt = report_upgrade_doubt(&cases[i].counts, cases[i].must_stage);
         if (cases[i].doubt_or_null == NULL) {
@@ -33,10 +34,15 @@ UNIT_TEST(a_verdict_needs_all_that_the_old_side_had_to_cross)
     }
 }
 
-UNIT_TEST(a_blame_is_read_back_by_its_name)
+static void a_blame_is_read_back_by_its_name(void **state)
 {
+    (void)state;
     for (int i = 0; i < REPORT_BLAME_COUNT; i++) {
         assert_int_equal(report_blame_named(report_blame_name((enum report_blame)i)), i);
     }
     assert_int_equal(report_blame_named("nobody"), REPORT_BLAME_NONE);
 }
+
+TEST_MAIN(report_upgrade,
+          TEST(a_verdict_needs_all_that_the_old_side_had_to_cross),
+          TEST(a_blame_is_read_back_by_its_name))

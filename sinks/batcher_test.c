@@ -131,8 +131,9 @@ static void assert_sent(const struct host *host, const char *expected)
     assert_bytes_equal(byte_writer_view(&sent), bytes_of_text(expected));
 }
 
-UNIT_TEST(a_batch_leaves_when_full_or_late_or_at_a_barrier)
+static void a_batch_leaves_when_full_or_late_or_at_a_barrier(void **state)
 {
+    (void)state;
     struct host host = {0};
     start(&host, (struct batch_load){.count = 2, .bytes = 8}, (struct batch_load){0});
     host_record(&host, 1, "", "a");
@@ -153,8 +154,9 @@ UNIT_TEST(a_batch_leaves_when_full_or_late_or_at_a_barrier)
     host_fini(&host);
 }
 
-UNIT_TEST(a_key_stays_blocked_through_isolation)
+static void a_key_stays_blocked_through_isolation(void **state)
 {
+    (void)state;
     struct host host = {0};
     start(&host, (struct batch_load){0}, (struct batch_load){.count = 3});
     host_record(&host, 1, "x", "a");
@@ -170,8 +172,9 @@ UNIT_TEST(a_key_stays_blocked_through_isolation)
     host_fini(&host);
 }
 
-UNIT_TEST(retries_end_with_the_attempts_or_the_total_timeout)
+static void retries_end_with_the_attempts_or_the_total_timeout(void **state)
 {
+    (void)state;
     for (uint32_t slow = 0; slow < 2; slow++) {
         struct host host = {0};
         start(&host, (struct batch_load){.count = 1}, (struct batch_load){0});
@@ -190,8 +193,9 @@ UNIT_TEST(retries_end_with_the_attempts_or_the_total_timeout)
     }
 }
 
-UNIT_TEST(a_barrier_waits_for_every_rejection_and_the_policy_flush)
+static void a_barrier_waits_for_every_rejection_and_the_policy_flush(void **state)
 {
+    (void)state;
     struct host host = {0};
     start(&host, (struct batch_load){0}, (struct batch_load){0});
     for (uint64_t token = 1; token <= 500; token++) {
@@ -211,8 +215,9 @@ UNIT_TEST(a_barrier_waits_for_every_rejection_and_the_policy_flush)
     host_fini(&host);
 }
 
-UNIT_TEST(close_cancels_more_calls_than_one_step_holds)
+static void close_cancels_more_calls_than_one_step_holds(void **state)
 {
+    (void)state;
     struct host host = {0};
     start(&host, (struct batch_load){.count = 1}, (struct batch_load){0});
     for (uint64_t token = 1; token <= 700; token++) {
@@ -226,8 +231,9 @@ UNIT_TEST(close_cancels_more_calls_than_one_step_holds)
     host_fini(&host);
 }
 
-UNIT_TEST(any_failed_allocation_fails_the_job_without_a_leak)
+static void any_failed_allocation_fails_the_job_without_a_leak(void **state)
 {
+    (void)state;
     for (uint64_t nth = 1; nth <= 14; nth++) {
         struct host host = {0};
         start(&host, (struct batch_load){.count = 2}, (struct batch_load){0});
@@ -240,3 +246,11 @@ UNIT_TEST(any_failed_allocation_fails_the_job_without_a_leak)
         host_fini(&host);
     }
 }
+
+TEST_MAIN(batcher,
+          TEST(a_batch_leaves_when_full_or_late_or_at_a_barrier),
+          TEST(a_key_stays_blocked_through_isolation),
+          TEST(retries_end_with_the_attempts_or_the_total_timeout),
+          TEST(a_barrier_waits_for_every_rejection_and_the_policy_flush),
+          TEST(close_cancels_more_calls_than_one_step_holds),
+          TEST(any_failed_allocation_fails_the_job_without_a_leak))

@@ -40,8 +40,9 @@ static void arm(struct parking *parking, struct clock *clock)
     clock->sets++;
 }
 
-UNIT_TEST(every_slot_goes_within_its_window)
+static void every_slot_goes_within_its_window(void **state)
 {
+    (void)state;
     for (uint64_t seed = 0; seed < 50; seed++) {
         struct test_memory memory = {0};
         const struct allocator allocator = test_allocator(&memory);
@@ -85,8 +86,9 @@ UNIT_TEST(every_slot_goes_within_its_window)
     }
 }
 
-UNIT_TEST(the_timer_is_set_again_only_for_one_that_closes_earlier)
+static void the_timer_is_set_again_only_for_one_that_closes_earlier(void **state)
 {
+    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct parking_slot slots[3] = {{0}};
@@ -123,8 +125,9 @@ UNIT_TEST(the_timer_is_set_again_only_for_one_that_closes_earlier)
     parking_fini(&parking);
 }
 
-UNIT_TEST(the_allocators_limit_leaves_the_rest_usable)
+static void the_allocators_limit_leaves_the_rest_usable(void **state)
 {
+    (void)state;
     struct test_memory memory = {.fail_at = 2};
     const struct allocator allocator = test_allocator(&memory);
     struct parking_slot slots[17] = {{0}};
@@ -145,3 +148,8 @@ UNIT_TEST(the_allocators_limit_leaves_the_rest_usable)
     assert_true(parking_digest(&parking) != digest);
     parking_fini(&parking);
 }
+
+TEST_MAIN(parking,
+          TEST(every_slot_goes_within_its_window),
+          TEST(the_timer_is_set_again_only_for_one_that_closes_earlier),
+          TEST(the_allocators_limit_leaves_the_rest_usable))

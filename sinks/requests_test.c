@@ -9,8 +9,9 @@
 
 #define COUNT 300
 
-UNIT_TEST(numbers_start_at_one_and_never_come_again)
+static void numbers_start_at_one_and_never_come_again(void **state)
 {
+    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct requests requests;
@@ -31,8 +32,9 @@ UNIT_TEST(numbers_start_at_one_and_never_come_again)
     assert_int_equal(memory.live, 0);
 }
 
-UNIT_TEST(random_operations_agree_with_an_array)
+static void random_operations_agree_with_an_array(void **state)
 {
+    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     static struct request items[COUNT];
@@ -64,8 +66,9 @@ UNIT_TEST(random_operations_agree_with_an_array)
     assert_int_equal(memory.live, 0);
 }
 
-UNIT_TEST(the_allocators_limit_leaves_the_rest_usable)
+static void the_allocators_limit_leaves_the_rest_usable(void **state)
 {
+    (void)state;
     struct test_memory memory = {.fail_at = 2};
     const struct allocator allocator = test_allocator(&memory);
     struct request items[9] = {0};
@@ -81,3 +84,8 @@ UNIT_TEST(the_allocators_limit_leaves_the_rest_usable)
     }
     requests_fini(&requests);
 }
+
+TEST_MAIN(requests,
+          TEST(numbers_start_at_one_and_never_come_again),
+          TEST(random_operations_agree_with_an_array),
+          TEST(the_allocators_limit_leaves_the_rest_usable))

@@ -4,8 +4,9 @@
 
 #include "sinks/base/test.h"
 
-UNIT_TEST(every_reason_has_a_name_of_its_own)
+static void every_reason_has_a_name_of_its_own(void **state)
 {
+    (void)state;
     for (uint32_t i = 0; i < SINK_REASON_COUNT; i++) {
         assert_non_null(sink_reason_name(i));
         for (uint32_t k = 0; k < i; k++) {
@@ -15,3 +16,5 @@ UNIT_TEST(every_reason_has_a_name_of_its_own)
     assert_string_equal(sink_reason_name(SINK_REASON_MEMORY), "memory");
     assert_string_equal(sink_reason_name(SINK_REASON_COUNT), "?");
 }
+
+TEST_MAIN(sink, TEST(every_reason_has_a_name_of_its_own))

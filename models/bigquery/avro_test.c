@@ -128,8 +128,9 @@ static void write_rows(struct file *file, uint32_t count, const char *codec)
 
 /* Goal: what libavro wrote is read: columns with their types and modes, rows of several blocks with their
  * values. Method: a schema with words that nobody asks for, unions of either order. */
-UNIT_TEST(files_of_libavro_are_read)
+static void files_of_libavro_are_read(void **state)
 {
+    (void)state;
     static const char *const codecs[] = {"null", "deflate"};
     struct file file;
     for (size_t i = 0; i < ARRAY_COUNT(codecs); i++) {
@@ -171,8 +172,9 @@ static enum err read_all(struct bytes bytes, uint32_t *rows)
 
 /* Goal: a file that was cut is no file, unless it was cut between blocks. Method: every prefix, in a block of
  * memory of its size. */
-UNIT_TEST(a_file_that_was_cut_is_told)
+static void a_file_that_was_cut_is_told(void **state)
 {
+    (void)state;
     struct file file;
     uint32_t rows = 0;
     uint32_t whole = 0;
@@ -192,8 +194,9 @@ UNIT_TEST(a_file_that_was_cut_is_told)
 
 /* Goal: bytes that were changed are read or refused, and never read past. Method: every byte, to some
  * others; the marker of a block must be that of the header. */
-UNIT_TEST(a_file_that_was_changed_is_read_or_refused)
+static void a_file_that_was_changed_is_read_or_refused(void **state)
 {
+    (void)state;
     static const uint8_t others[] = {0x00, 0x01, 0x7f, 0x80, 0xff, '{', '"'};
     struct file file;
     uint32_t rows = 0;
@@ -233,8 +236,9 @@ static enum err open_schema(const char *schema)
 
 /* Goal: a schema that is none, or that a load does not read, is refused. Method: one of each sort, beside one
  * that is. */
-UNIT_TEST(schemas_that_are_none_are_refused)
+static void schemas_that_are_none_are_refused(void **state)
 {
+    (void)state;
     static const char *const wrong[] = {
         "",
         "{",
@@ -274,8 +278,9 @@ UNIT_TEST(schemas_that_are_none_are_refused)
 
 /* Goal: the types of other writers than ours are read, from a block in zstandard. Method: bytes spelled
  * out by Avro's specification. */
-UNIT_TEST(other_types_and_zstandard_are_read)
+static void other_types_and_zstandard_are_read(void **state)
 {
+    (void)state;
     char schema[] = "{'type':'record','name':'R','fields':["
                     "{'name':'e','type':{'type':'enum','name':'x.E','symbols':['A','B']}},{'name':'"
                     "f','type':'x.E'},"
@@ -307,8 +312,9 @@ UNIT_TEST(other_types_and_zstandard_are_read)
 }
 
 /* Goal: what stands before the rows must be as it is. Method: another magic, another codec, no schema. */
-UNIT_TEST(a_header_is_looked_at)
+static void a_header_is_looked_at(void **state)
 {
+    (void)state;
     static const struct {
         struct bytes bytes;
         enum err err;
@@ -334,3 +340,11 @@ UNIT_TEST(a_header_is_looked_at)
         assert_int_equal(avro_open(&file, cases[i].bytes), cases[i].err);
     }
 }
+
+TEST_MAIN(bigquery_avro_reader,
+          TEST(files_of_libavro_are_read),
+          TEST(a_file_that_was_cut_is_told),
+          TEST(a_file_that_was_changed_is_read_or_refused),
+          TEST(schemas_that_are_none_are_refused),
+          TEST(other_types_and_zstandard_are_read),
+          TEST(a_header_is_looked_at))

@@ -11,8 +11,9 @@
 #include "sinks/base/test.h"
 
 /* Goal: the type of a stream fixes when its rows can be read. Method: one of each. */
-TEST_CLAUSES("BQW-01", bqw_01_the_type_fixes_when_rows_are_readable)
+static void bqw_01_the_type_fixes_when_rows_are_readable(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(create(kit, TABLE, BIGQUERY_COMMITTED), PORT_OK);
     assert_int_equal(append(kit, S1, 0, "ab"), PORT_OK);
@@ -31,8 +32,9 @@ TEST_CLAUSES("BQW-01", bqw_01_the_type_fixes_when_rows_are_readable)
 
 /* Goal: the default stream is there for all and has no offsets. Method: both of its names, an offset, a
  * flush, the end of appends. */
-TEST_CLAUSES("BQW-02", bqw_02_the_default_stream_has_no_offsets)
+static void bqw_02_the_default_stream_has_no_offsets(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(append_on(kit, 1, PORT_STREAM_SEND, DEFAULT, NO_OFFSET, "a"), PORT_OK);
     assert_int_equal(offset_answered(kit), NO_OFFSET);
@@ -50,8 +52,9 @@ TEST_CLAUSES("BQW-02", bqw_02_the_default_stream_has_no_offsets)
 }
 
 /* Goal: the service names streams, and each call makes one. Method: two calls; other types. */
-TEST_CLAUSES("BQW-03 BQW-04", bqw_03_a_stream_is_named_by_the_service)
+static void bqw_03_a_stream_is_named_by_the_service(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     const struct bigquery_write_stream *made = kit->payload;
     assert_bytes_equal(made->name, BYTES_LITERAL(S1));
@@ -66,8 +69,9 @@ TEST_CLAUSES("BQW-03 BQW-04", bqw_03_a_stream_is_named_by_the_service)
 
 /* Goal: a stream that nobody uses ends, with what was not readable; traffic keeps it. Method: either side
  * of the instant, for both types; each answer of a stream that has ended. */
-TEST_CLAUSES("BQW-05", bqw_05_an_idle_stream_ends)
+static void bqw_05_an_idle_stream_ends(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(append(kit, S1, 0, "a"), PORT_OK);
     testkit_run_for(kit, DAYS(7) - 1);
@@ -89,8 +93,9 @@ TEST_CLAUSES("BQW-05", bqw_05_an_idle_stream_ends)
 }
 
 /* Goal: a look at a stream tells nothing of its rows. Method: look. */
-TEST_CLAUSES("BQW-07", bqw_07_a_look_tells_the_type_only)
+static void bqw_07_a_look_tells_the_type_only(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     const struct bigquery_get_write_stream_request request = {.name = BYTES_LITERAL(S1)};
     assert_int_equal(testkit_call(kit, &bigquery_get_write_stream_method, &request), PORT_OK);
@@ -104,8 +109,9 @@ TEST_CLAUSES("BQW-07", bqw_07_a_look_tells_the_type_only)
 }
 
 /* Goal: streams of a table do not know each other. Method: equal offsets in two. */
-TEST_CLAUSES("BQW-08", bqw_08_streams_are_written_side_by_side)
+static void bqw_08_streams_are_written_side_by_side(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
     assert_int_equal(append_on(kit, 1, PORT_STREAM_SEND, S1, 0, "a"), PORT_OK);
@@ -117,8 +123,9 @@ TEST_CLAUSES("BQW-08", bqw_08_streams_are_written_side_by_side)
 
 /* Goal: a connection knows its stream from its first request on, and stays with it. Method: later ones
  * without a name, and with another's. */
-TEST_CLAUSES("BQW-10", bqw_10_a_connection_stays_with_its_stream)
+static void bqw_10_a_connection_stays_with_its_stream(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
     assert_int_equal(append_on(kit, 1, PORT_STREAM_SEND, S1, 0, "a"), PORT_OK);
@@ -133,8 +140,9 @@ TEST_CLAUSES("BQW-10", bqw_10_a_connection_stays_with_its_stream)
 
 /* Goal: rows go to the end of a stream only, and nothing is compared but the offset. Method: offsets
  * below, at and above the end, with the same rows and with others. */
-TEST_CLAUSES("BQW-12 BQW-13 BQW-14 BQW-15 BQW-45", bqw_12_an_offset_is_compared_with_the_end)
+static void bqw_12_an_offset_is_compared_with_the_end(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(append(kit, S1, 1, "a"), PORT_OUT_OF_RANGE);
     assert_int_equal(reason(kit), BIGQUERY_OFFSET_OUT_OF_RANGE);
@@ -154,8 +162,9 @@ TEST_CLAUSES("BQW-12 BQW-13 BQW-14 BQW-15 BQW-45", bqw_12_an_offset_is_compared_
 }
 
 /* Goal: without an offset nothing protects from a second append. Method: the same twice. */
-TEST_CLAUSES("BQW-16", bqw_16_without_an_offset_rows_are_there_twice)
+static void bqw_16_without_an_offset_rows_are_there_twice(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(append(kit, S1, NO_OFFSET, "a"), PORT_OK);
     assert_int_equal(append(kit, S1, NO_OFFSET, "a"), PORT_OK);
@@ -167,8 +176,9 @@ TEST_CLAUSES("BQW-16", bqw_16_without_an_offset_rows_are_there_twice)
 
 /* Goal: one bad row stops its request and no other. Method: bad rows among good ones; all named, and
  * only the first under the profile that allows it. */
-TEST_CLAUSES("BQW-17", bqw_17_a_bad_row_stops_its_request)
+static void bqw_17_a_bad_row_stops_its_request(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(append(kit, S1, 0, "a!b!"), PORT_INVALID_ARGUMENT);
     const struct bigquery_append_rows_response *response = kit->payload;
@@ -191,8 +201,9 @@ TEST_CLAUSES("BQW-17", bqw_17_a_bad_row_stops_its_request)
 
 /* Goal: an offset is looked at before the rows, or after them, by reading. Method: a wrong offset and a
  * bad row in one request. */
-TEST_CLAUSES("BQW-13 BQW-17", bqw_13_and_17_have_an_order)
+static void bqw_13_and_17_have_an_order(void **state)
 {
+    (void)state;
     for (uint32_t rows_first = 0; rows_first < 2; rows_first++) {
         struct testkit *kit = start_with(PROFILE_ADVERSARY, "validation_order", 1 + rows_first);
         assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
@@ -205,7 +216,7 @@ TEST_CLAUSES("BQW-13 BQW-17", bqw_13_and_17_have_an_order)
 }
 
 /* Goal: only rows in wire form of the columns are rows. Method: forms of each kind. */
-TEST_CLAUSES("BQW-17", bqw_17_rows_are_looked_at)
+static void bqw_17_rows_are_looked_at(void **state)
 {
     static const struct {
         uint8_t bytes[6];
@@ -226,6 +237,7 @@ TEST_CLAUSES("BQW-17", bqw_17_rows_are_looked_at)
         {{0x18, 0x80}, 2, false},    /* cut short */
         {{0x80}, 1, false},
     };
+    (void)state;
     struct testkit *kit = start();
     for (size_t i = 0; i < ARRAY_COUNT(rows); i++) {
         const struct bigquery_row row = {{rows[i].bytes, rows[i].size}};
@@ -242,8 +254,9 @@ TEST_CLAUSES("BQW-17", bqw_17_rows_are_looked_at)
 }
 
 /* Goal: an error is of one request. Method: go on behind each kind of refusal. */
-UNIT_TEST(bqw_18_a_connection_goes_on_behind_an_error)
+static void bqw_18_a_connection_goes_on_behind_an_error(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(append(kit, S1, 0, "!"), PORT_INVALID_ARGUMENT);
     assert_false(kit->ended);
@@ -254,8 +267,9 @@ UNIT_TEST(bqw_18_a_connection_goes_on_behind_an_error)
 }
 
 /* Goal: a request is smaller than the limit. Method: one byte below it and at it. */
-TEST_CLAUSES("BQW-19", bqw_19_a_large_request_is_refused)
+static void bqw_19_a_large_request_is_refused(void **state)
 {
+    (void)state;
     const struct bigquery_row row = {BYTES_LITERAL("\x12\x01.")};
     const void *items[] = {&row};
     const struct bigquery_proto_rows list = {.serialized_rows = {items, 1}};
@@ -275,12 +289,13 @@ TEST_CLAUSES("BQW-19", bqw_19_a_large_request_is_refused)
 
 /* Goal: of two connections of a stream both go on, or one ends, by reading; a default stream has as many
  * as it likes. Method: append on the older and on the newer. */
-TEST_CLAUSES("BQW-22", bqw_22_a_second_connection)
+static void bqw_22_a_second_connection(void **state)
 {
     static const struct {
         enum port_code older;
         enum port_code newer;
     } cases[] = {{PORT_OK, PORT_OK}, {PORT_ABORTED, PORT_OK}, {PORT_OK, PORT_ABORTED}};
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct testkit *kit = start_with(PROFILE_ADVERSARY, "second_connection", 1 + i);
         assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
@@ -295,8 +310,9 @@ TEST_CLAUSES("BQW-22", bqw_22_a_second_connection)
 }
 
 /* Goal: a connection that is gone is no second one. Method: end it, by both ways, and open another. */
-UNIT_TEST(bqw_22_a_connection_that_is_gone_counts_no_more)
+static void bqw_22_a_connection_that_is_gone_counts_no_more(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(PROFILE_ADVERSARY, "second_connection", 3);
     assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
     assert_int_equal(append_on(kit, 1, PORT_STREAM_SEND, S1, 0, "a"), PORT_OK);
@@ -309,8 +325,9 @@ UNIT_TEST(bqw_22_a_connection_that_is_gone_counts_no_more)
 }
 
 /* Goal: a lost answer is cleared up by the same append at its offset. Method: the two answers. */
-TEST_CLAUSES("BQW-23", bqw_23_a_repeated_append_tells_whether_it_was_done)
+static void bqw_23_a_repeated_append_tells_whether_it_was_done(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(append(kit, S1, 0, "a"), PORT_OK);
     assert_int_equal(append(kit, S1, 0, "a"), PORT_ALREADY_EXISTS);
@@ -342,7 +359,7 @@ static enum port_code append_as(struct testkit *kit,
 /* Goal: a schema with fields that the table lacks is refused until another one comes, and one of other
  * types too; the number of a field is the writer's own. Method: a field of the table's, one by another name,
  * of another type, with another number; none at all. */
-TEST_CLAUSES("BQW-24", bqw_24_extra_fields_are_refused)
+static void bqw_24_extra_fields_are_refused(void **state)
 {
     const struct bigquery_field_descriptor good = {
         .name = BYTES_LITERAL("id"), .number = 1, .type = BIGQUERY_TYPE_STRING};
@@ -352,6 +369,7 @@ TEST_CLAUSES("BQW-24", bqw_24_extra_fields_are_refused)
         .name = BYTES_LITERAL("name"), .number = 1, .type = BIGQUERY_TYPE_STRING};
     const struct bigquery_field_descriptor wrong = {
         .name = BYTES_LITERAL("id"), .number = 1, .type = BIGQUERY_TYPE_BYTES};
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(append_as(kit, 1, &extra), PORT_INVALID_ARGUMENT);
     assert_int_equal(reason(kit), BIGQUERY_SCHEMA_MISMATCH_EXTRA_FIELDS);
@@ -368,8 +386,9 @@ TEST_CLAUSES("BQW-24", bqw_24_extra_fields_are_refused)
 
 /* Goal: a flush shows rows up to and with its offset, of BUFFERED streams only. Method: in steps that cut
  * appends in pieces; a stream of another type; no offset. */
-TEST_CLAUSES("BQW-30", bqw_30_a_flush_moves_the_cursor)
+static void bqw_30_a_flush_moves_the_cursor(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(append(kit, S1, 0, "abc"), PORT_OK);
     assert_int_equal(append(kit, S1, 3, "de"), PORT_OK);
@@ -394,8 +413,9 @@ TEST_CLAUSES("BQW-30", bqw_30_a_flush_moves_the_cursor)
 
 /* Goal: a repeated flush is answered by the run's reading, and moves nothing. Method: each reading, at
  * the cursor and below it. */
-TEST_CLAUSES("BQW-31", bqw_31_a_repeated_flush_has_three_answers)
+static void bqw_31_a_repeated_flush_has_three_answers(void **state)
 {
+    (void)state;
     for (uint32_t reading = 0; reading < 3; reading++) {
         struct testkit *kit = start_with(PROFILE_DOCUMENTED, "reflush", 1 + reading);
         assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
@@ -424,8 +444,9 @@ TEST_CLAUSES("BQW-31", bqw_31_a_repeated_flush_has_three_answers)
 }
 
 /* Goal: rows that are not there are never claimed. Method: one past the end, both readings. */
-TEST_CLAUSES("BQW-32", bqw_32_a_flush_past_the_end_is_refused)
+static void bqw_32_a_flush_past_the_end_is_refused(void **state)
 {
+    (void)state;
     for (uint32_t reading = 0; reading < 2; reading++) {
         struct testkit *kit = start_with(PROFILE_DOCUMENTED, "flush_past_end", 1 + reading);
         assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
@@ -442,8 +463,9 @@ TEST_CLAUSES("BQW-32", bqw_32_a_flush_past_the_end_is_refused)
 
 /* Goal: a flush of a finalized stream is refused where that was observed. Method: both readings, rows
  * flushed before and not. */
-TEST_CLAUSES("BQW-33", bqw_33_a_flush_of_a_finalized_stream)
+static void bqw_33_a_flush_of_a_finalized_stream(void **state)
 {
+    (void)state;
     for (uint32_t refuses = 0; refuses < 2; refuses++) {
         struct testkit *kit = start_with(PROFILE_OBSERVED, "flush_finalized", 1 + refuses);
         assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
@@ -460,8 +482,9 @@ TEST_CLAUSES("BQW-33", bqw_33_a_flush_of_a_finalized_stream)
 }
 
 /* Goal: what was not flushed stays hidden. Method: as long as the stream lives. */
-TEST_CLAUSES("BQW-34", bqw_34_rows_past_the_cursor_stay_hidden)
+static void bqw_34_rows_past_the_cursor_stay_hidden(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(append(kit, S1, 0, "ab"), PORT_OK);
     assert_int_equal(flush(kit, S1, 0), PORT_OK);
@@ -473,8 +496,9 @@ TEST_CLAUSES("BQW-34", bqw_34_rows_past_the_cursor_stay_hidden)
 }
 
 /* Goal: finalize ends appends and tells the count, again and again. Method: twice, and an append. */
-TEST_CLAUSES("BQW-35", bqw_35_finalize_ends_appends)
+static void bqw_35_finalize_ends_appends(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(append(kit, S1, 0, "ab"), PORT_OK);
     for (uint32_t i = 0; i < 2; i++) {
@@ -492,8 +516,9 @@ TEST_CLAUSES("BQW-35", bqw_35_finalize_ends_appends)
 }
 
 /* Goal: a flush needs no connection. Method: end it before. */
-TEST_CLAUSES("BQW-36", bqw_36_a_flush_needs_no_connection)
+static void bqw_36_a_flush_needs_no_connection(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(append(kit, S1, 0, "a"), PORT_OK);
     assert_int_equal(append_on(kit, 1, PORT_CANCEL, "", 0, ""), PORT_OK);
@@ -504,8 +529,9 @@ TEST_CLAUSES("BQW-36", bqw_36_a_flush_needs_no_connection)
 
 /* Goal: a table that is not there is one of two codes, and one that is new may be denied, but not to
  * appends. Method: both readings; make it; the time of propagation. */
-TEST_CLAUSES("BQW-46", bqw_46_a_missing_table)
+static void bqw_46_a_missing_table(void **state)
 {
+    (void)state;
     for (uint32_t reading = 0; reading < 2; reading++) {
         struct testkit *kit = testkit_open(&bigquery_model, PROFILE_OBSERVED);
         testkit_option(kit, "table_exists", 0);
@@ -526,8 +552,9 @@ TEST_CLAUSES("BQW-46", bqw_46_a_missing_table)
 }
 
 /* Goal: a flush meets the metadata of a new table as well. Method: a stream made while it is not denied. */
-TEST_CLAUSES("BQW-46", bqw_46_a_flush_of_a_new_table)
+static void bqw_46_a_flush_of_a_new_table(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&bigquery_model, PROFILE_OBSERVED);
     testkit_option(kit, "table_exists", 0);
     struct testkit_pin *pin = testkit_pin(kit, "bigquery.propagation", "done");
@@ -549,7 +576,7 @@ TEST_CLAUSES("BQW-46", bqw_46_a_flush_of_a_new_table)
 }
 
 /* Goal: a stream that has ended answers by reading. Method: each, to an append and to a flush. */
-TEST_CLAUSES("BQW-47", bqw_47_a_stream_that_has_ended)
+static void bqw_47_a_stream_that_has_ended(void **state)
 {
     static const struct {
         enum port_code append;
@@ -561,6 +588,7 @@ TEST_CLAUSES("BQW-47", bqw_47_a_stream_that_has_ended)
         {PORT_INVALID_ARGUMENT, PORT_INVALID_ARGUMENT, BIGQUERY_INVALID_STREAM_STATE},
         {PORT_NOT_FOUND, PORT_ALREADY_EXISTS, BIGQUERY_STREAM_NOT_FOUND},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct testkit *kit = start_with(PROFILE_ADVERSARY, "ended_stream", 1 + i);
         assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
@@ -576,8 +604,9 @@ TEST_CLAUSES("BQW-47", bqw_47_a_stream_that_has_ended)
 
 /* Goal: connections die with any prefix of what was sent, and silently; a caller that times out knows
  * nothing. Method: the menus. */
-TEST_CLAUSES("BQW-11 BQW-21 BQW-54", bqw_11_a_timeout_says_nothing)
+static void bqw_11_a_timeout_says_nothing(void **state)
 {
+    (void)state;
     const struct port_method *method = &bigquery_append_rows_method;
     clause_check_fate(&bigquery_model, method, "cut_applied", FATE_CUT_APPLIED, PORT_UNAVAILABLE);
     clause_check_fate(
@@ -598,8 +627,9 @@ TEST_CLAUSES("BQW-11 BQW-21 BQW-54", bqw_11_a_timeout_says_nothing)
 }
 
 /* Goal: an outage that names rows accepts none of them. Method: the same append with and without it. */
-TEST_CLAUSES("BQW-60", bqw_60_an_outage_may_name_rows)
+static void bqw_60_an_outage_may_name_rows(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(PROFILE_OBSERVED, "mishaps", 1);
     (void)testkit_pin(kit, "bigquery.mishap", "outage_names_rows");
     assert_int_equal(append(kit, DEFAULT, NO_OFFSET, "ab"), PORT_UNAVAILABLE);
@@ -610,8 +640,9 @@ TEST_CLAUSES("BQW-60", bqw_60_an_outage_may_name_rows)
 }
 
 /* Goal: a stale connection refuses, and so accepts nothing. Method: an append. */
-TEST_CLAUSES("BQW-61", bqw_61_a_connection_goes_stale)
+static void bqw_61_a_connection_goes_stale(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(PROFILE_OBSERVED, "mishaps", 1);
     (void)testkit_pin(kit, "bigquery.mishap", "stale_connection");
     assert_int_equal(append(kit, DEFAULT, NO_OFFSET, "ab"), PORT_INVALID_ARGUMENT);
@@ -622,8 +653,9 @@ TEST_CLAUSES("BQW-61", bqw_61_a_connection_goes_stale)
 
 /* Goal: an error may be no refusal, on default streams only, and only where that is asked for. Method: each
  * of them. */
-TEST_CLAUSES("BQW-62", bqw_62_an_append_may_be_accepted_as_failed)
+static void bqw_62_an_append_may_be_accepted_as_failed(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(PROFILE_OBSERVED, "mishaps", 1);
     const struct testkit_pin *pin = testkit_pin(kit, "bigquery.mishap", "accepted_as_failed");
     assert_int_equal(append(kit, DEFAULT, NO_OFFSET, "ab"), PORT_INTERNAL);
@@ -640,8 +672,9 @@ TEST_CLAUSES("BQW-62", bqw_62_an_append_may_be_accepted_as_failed)
 }
 
 /* Goal: who may not write is told what a missing table tells, and that the table is there. */
-TEST_CLAUSES("BQW-63", bqw_63_a_denial_may_be_meant)
+static void bqw_63_a_denial_may_be_meant(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(PROFILE_DOCUMENTED, "writes_denied", 1);
     assert_int_equal(append(kit, DEFAULT, NO_OFFSET, "a"), PORT_PERMISSION_DENIED);
     assert_int_equal(insert(kit, "t"), PORT_ALREADY_EXISTS);
@@ -650,8 +683,9 @@ TEST_CLAUSES("BQW-63", bqw_63_a_denial_may_be_meant)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BQW-30", bqw_30_a_flush_that_stops_short_says_so)
+static void bqw_30_a_flush_that_stops_short_says_so(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(PROFILE_ADVERSARY, "mishaps", 1);
     (void)testkit_pin(kit, "bigquery.flush_reach", "one_row_short");
     assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
@@ -665,8 +699,9 @@ TEST_CLAUSES("BQW-30", bqw_30_a_flush_that_stops_short_says_so)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BQW-17", bqw_17_row_errors_may_name_no_row)
+static void bqw_17_row_errors_may_name_no_row(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(PROFILE_ADVERSARY, "row_index", 1 + ROW_INDEX_OUTSIDE);
     assert_int_equal(append(kit, DEFAULT, NO_OFFSET, "!b"), PORT_INVALID_ARGUMENT);
     const struct bigquery_append_rows_response *response = kit->payload;
@@ -677,15 +712,17 @@ TEST_CLAUSES("BQW-17", bqw_17_row_errors_may_name_no_row)
 }
 
 /* Goal: the tables agree. Method: walk them. */
-UNIT_TEST(tables_agree)
+static void tables_agree(void **state)
 {
+    (void)state;
     testkit_check_tables(&bigquery_model, 0x1800, 0x19ff);
     testkit_check_profiles(&bigquery_model);
 }
 
 /* Goal: equal histories have equal digests, others do not. Method: runs that differ by one thing each. */
-UNIT_TEST(digest_covers_what_was_done)
+static void digest_covers_what_was_done(void **state)
 {
+    (void)state;
     struct testkit *a = start_buffered();
     struct testkit *b = start_buffered();
     assert_true(bigquery_model.digest(a->state) == bigquery_model.digest(b->state));
@@ -708,9 +745,10 @@ UNIT_TEST(digest_covers_what_was_done)
 
 /* Goal: a flush is recognised, and told from others. Method: the same twice, another offset, another
  * stream, a name too long to be one; an append. */
-UNIT_TEST(a_flush_is_known_by_what_it_asks_for)
+static void a_flush_is_known_by_what_it_asks_for(void **state)
 {
     static const char long_name[4096] = {0};
+    (void)state;
     const struct bigquery_int64 one = {1};
     const struct bigquery_int64 two = {2};
     const struct bigquery_flush_rows_request a = {BYTES_LITERAL(S1), &one};
@@ -726,3 +764,44 @@ UNIT_TEST(a_flush_is_known_by_what_it_asks_for)
     assert_true(bigquery_model.identity(method, &d) == 0);
     assert_true(bigquery_model.identity(&bigquery_append_rows_method, &a) == 0);
 }
+
+TEST_MAIN(bigquery,
+          TEST_CLAUSES("BQW-01", bqw_01_the_type_fixes_when_rows_are_readable),
+          TEST_CLAUSES("BQW-02", bqw_02_the_default_stream_has_no_offsets),
+          TEST_CLAUSES("BQW-03 BQW-04", bqw_03_a_stream_is_named_by_the_service),
+          TEST_CLAUSES("BQW-05", bqw_05_an_idle_stream_ends),
+          TEST_CLAUSES("BQW-07", bqw_07_a_look_tells_the_type_only),
+          TEST_CLAUSES("BQW-08", bqw_08_streams_are_written_side_by_side),
+          TEST_CLAUSES("BQW-10", bqw_10_a_connection_stays_with_its_stream),
+          TEST_CLAUSES("BQW-12 BQW-13 BQW-14 BQW-15 BQW-45",
+                       bqw_12_an_offset_is_compared_with_the_end),
+          TEST_CLAUSES("BQW-13 BQW-17", bqw_13_and_17_have_an_order),
+          TEST_CLAUSES("BQW-16", bqw_16_without_an_offset_rows_are_there_twice),
+          TEST_CLAUSES("BQW-17", bqw_17_a_bad_row_stops_its_request),
+          TEST_CLAUSES("BQW-17", bqw_17_rows_are_looked_at),
+          TEST(bqw_18_a_connection_goes_on_behind_an_error),
+          TEST_CLAUSES("BQW-19", bqw_19_a_large_request_is_refused),
+          TEST_CLAUSES("BQW-22", bqw_22_a_second_connection),
+          TEST(bqw_22_a_connection_that_is_gone_counts_no_more),
+          TEST_CLAUSES("BQW-23", bqw_23_a_repeated_append_tells_whether_it_was_done),
+          TEST_CLAUSES("BQW-24", bqw_24_extra_fields_are_refused),
+          TEST_CLAUSES("BQW-30", bqw_30_a_flush_moves_the_cursor),
+          TEST_CLAUSES("BQW-30", bqw_30_a_flush_that_stops_short_says_so),
+          TEST_CLAUSES("BQW-17", bqw_17_row_errors_may_name_no_row),
+          TEST_CLAUSES("BQW-31", bqw_31_a_repeated_flush_has_three_answers),
+          TEST_CLAUSES("BQW-32", bqw_32_a_flush_past_the_end_is_refused),
+          TEST_CLAUSES("BQW-33", bqw_33_a_flush_of_a_finalized_stream),
+          TEST_CLAUSES("BQW-34", bqw_34_rows_past_the_cursor_stay_hidden),
+          TEST_CLAUSES("BQW-35", bqw_35_finalize_ends_appends),
+          TEST_CLAUSES("BQW-36", bqw_36_a_flush_needs_no_connection),
+          TEST_CLAUSES("BQW-46", bqw_46_a_missing_table),
+          TEST_CLAUSES("BQW-46", bqw_46_a_flush_of_a_new_table),
+          TEST_CLAUSES("BQW-47", bqw_47_a_stream_that_has_ended),
+          TEST_CLAUSES("BQW-60", bqw_60_an_outage_may_name_rows),
+          TEST_CLAUSES("BQW-61", bqw_61_a_connection_goes_stale),
+          TEST_CLAUSES("BQW-62", bqw_62_an_append_may_be_accepted_as_failed),
+          TEST_CLAUSES("BQW-63", bqw_63_a_denial_may_be_meant),
+          TEST_CLAUSES("BQW-11 BQW-21 BQW-54", bqw_11_a_timeout_says_nothing),
+          TEST(tables_agree),
+          TEST(digest_covers_what_was_done),
+          TEST(a_flush_is_known_by_what_it_asks_for))

@@ -86,8 +86,9 @@ static uint32_t count(const struct testkit *kit, enum journal_kind kind)
 
 /* Goal: what a change is. Method: the row of a key is made, replaced, removed and made again; what else
  * there may be in the field. */
-TEST_CLAUSES("BQC-01", bqc_01_a_row_changes_the_row_of_its_key)
+static void bqc_01_a_row_changes_the_row_of_its_key(void **state)
 {
+    (void)state;
     struct testkit *kit = start(DAYS(2));
     assert_int_equal(append(kit, "a", "UPSERT", NULL), PORT_OK);
     assert_int_equal(count(kit, WORLD_CREATED), 1);
@@ -108,8 +109,9 @@ TEST_CLAUSES("BQC-01", bqc_01_a_row_changes_the_row_of_its_key)
 }
 
 /* Goal: a table without a primary key has no such field. */
-UNIT_TEST(bqc_01_changes_need_a_primary_key)
+static void bqc_01_changes_need_a_primary_key(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&bigquery_model, PROFILE_DOCUMENTED);
     testkit_init(kit);
     testkit_run_for(kit, SECONDS(1));
@@ -119,8 +121,9 @@ UNIT_TEST(bqc_01_changes_need_a_primary_key)
 }
 
 /* Goal: the larger number counts, whatever comes first, and of equal ones the later change. */
-TEST_CLAUSES("BQC-02", bqc_02_the_larger_number_counts)
+static void bqc_02_the_larger_number_counts(void **state)
 {
+    (void)state;
     struct testkit *kit = start(DAYS(2));
     assert_int_equal(append(kit, "b", "UPSERT", "2"), PORT_OK);
     assert_int_equal(append(kit, "a", "UPSERT", "1"), PORT_OK);
@@ -133,8 +136,9 @@ TEST_CLAUSES("BQC-02", bqc_02_the_larger_number_counts)
 }
 
 /* Goal: without numbers the last one counts, and with one on one side only, too. */
-TEST_CLAUSES("BQC-03", bqc_03_without_numbers_the_last_counts)
+static void bqc_03_without_numbers_the_last_counts(void **state)
 {
+    (void)state;
     struct testkit *kit = start(DAYS(2));
     assert_int_equal(append(kit, "b", "UPSERT", NULL), PORT_OK);
     assert_int_equal(append(kit, "a", "UPSERT", NULL), PORT_OK);
@@ -145,8 +149,9 @@ TEST_CLAUSES("BQC-03", bqc_03_without_numbers_the_last_counts)
 }
 
 /* Goal: a deletion is known for its time. Method: an older change on either side of the instant. */
-TEST_CLAUSES("BQC-04", bqc_04_a_deletion_is_forgotten)
+static void bqc_04_a_deletion_is_forgotten(void **state)
 {
+    (void)state;
     struct testkit *kit = start(DAYS(2));
     assert_int_equal(append(kit, "a", "UPSERT", "1"), PORT_OK);
     assert_int_equal(append(kit, "a", "DELETE", "2"), PORT_OK);
@@ -161,7 +166,7 @@ TEST_CLAUSES("BQC-04", bqc_04_a_deletion_is_forgotten)
 
 /* Goal: numbers are numbers, section by section. Method: pairs of which the second is larger, and what is
  * none at all. */
-TEST_CLAUSES("BQC-05", bqc_05_numbers_have_sections)
+static void bqc_05_numbers_have_sections(void **state)
 {
     static const char *const pairs[][2] = {
         {"9", "10"},
@@ -183,6 +188,7 @@ TEST_CLAUSES("BQC-05", bqc_05_numbers_have_sections)
         "1 2",
         "-1",
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(pairs); i++) {
         struct testkit *kit = start(DAYS(2));
         assert_int_equal(append(kit, "b", "UPSERT", pairs[i][1]), PORT_OK);
@@ -199,8 +205,9 @@ TEST_CLAUSES("BQC-05", bqc_05_numbers_have_sections)
 }
 
 /* Goal: of changes without numbers either may count. Method: a row is made and deleted by one request. */
-TEST_CLAUSES("BQC-08", bqc_08_the_changes_of_one_request_have_no_order)
+static void bqc_08_the_changes_of_one_request_have_no_order(void **state)
 {
+    (void)state;
     const struct bigquery_row made = {BYTES_LITERAL("\x0a\x01k\xca\x3e\006UPSERT")};
     const struct bigquery_row deleted = {BYTES_LITERAL("\x0a\x01k\xca\x3e\006DELETE")};
     const void *rows[] = {&made, &deleted};
@@ -216,8 +223,9 @@ TEST_CLAUSES("BQC-08", bqc_08_the_changes_of_one_request_have_no_order)
     }
 }
 
-UNIT_TEST(of_equal_numbers_in_one_request_the_later_counts)
+static void of_equal_numbers_in_one_request_the_later_counts(void **state)
 {
+    (void)state;
     const struct bigquery_row made = {BYTES_LITERAL("\x0a\x01k\xca\x3e\006UPSERT\xd2\x3e\0017")};
     const struct bigquery_row deleted = {BYTES_LITERAL("\x0a\x01k\xca\x3e\006DELETE\xd2\x3e\0017")};
     const void *rows[] = {&made, &deleted};
@@ -232,8 +240,9 @@ UNIT_TEST(of_equal_numbers_in_one_request_the_later_counts)
 }
 
 /* Goal: rows go by the column that is the key, wherever it stands, and go with their table. */
-UNIT_TEST(bqc_07_a_key_need_not_be_the_first_column)
+static void bqc_07_a_key_need_not_be_the_first_column(void **state)
 {
+    (void)state;
     const struct bigquery_delete_table_request request = {
         BYTES_LITERAL("p"), BYTES_LITERAL("d"), BYTES_LITERAL("t")};
     struct testkit *kit = start(DAYS(2));
@@ -246,3 +255,14 @@ UNIT_TEST(bqc_07_a_key_need_not_be_the_first_column)
     assert_int_equal(testkit_count(kit, WORLD_REMOVED, BIGQUERY_CAUSE_ROW_DELETED), 2);
     testkit_close(kit);
 }
+
+TEST_MAIN(bigquery_changes,
+          TEST(of_equal_numbers_in_one_request_the_later_counts),
+          TEST_CLAUSES("BQC-01", bqc_01_a_row_changes_the_row_of_its_key),
+          TEST(bqc_01_changes_need_a_primary_key),
+          TEST_CLAUSES("BQC-02", bqc_02_the_larger_number_counts),
+          TEST_CLAUSES("BQC-03", bqc_03_without_numbers_the_last_counts),
+          TEST_CLAUSES("BQC-04", bqc_04_a_deletion_is_forgotten),
+          TEST_CLAUSES("BQC-05", bqc_05_numbers_have_sections),
+          TEST_CLAUSES("BQC-08", bqc_08_the_changes_of_one_request_have_no_order),
+          TEST(bqc_07_a_key_need_not_be_the_first_column))

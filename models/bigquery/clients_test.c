@@ -9,8 +9,9 @@
 
 #define OTHER "projects/p/datasets/d/tables/other"
 
-UNIT_TEST(bqw_07_a_stream_has_schema_location_and_times)
+static void bqw_07_a_stream_has_schema_location_and_times(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     struct bigquery_get_write_stream_request get = {.name = BYTES_LITERAL(TABLE "/_default")};
     assert_int_equal(testkit_call(kit, &bigquery_get_write_stream_method, &get), PORT_OK);
@@ -32,8 +33,9 @@ UNIT_TEST(bqw_07_a_stream_has_schema_location_and_times)
     testkit_close(kit);
 }
 
-UNIT_TEST(visible_rows_of_a_created_table_are_read_back)
+static void visible_rows_of_a_created_table_are_read_back(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     kit->world->served = true;
     const struct bigquery_dataset_reference reference = {.dataset_id = BYTES_LITERAL("e")};
@@ -56,8 +58,9 @@ UNIT_TEST(visible_rows_of_a_created_table_are_read_back)
     testkit_close(kit);
 }
 
-UNIT_TEST(bqt_08_columns_have_the_limits_of_the_service)
+static void bqt_08_columns_have_the_limits_of_the_service(void **state)
 {
+    (void)state;
     static struct bigquery_table_field_schema fields[BIGQUERY_TABLE_COLUMNS_MAX + 1];
     static const void *items[ARRAY_COUNT(fields)];
     static char names[ARRAY_COUNT(fields)][16];
@@ -79,8 +82,9 @@ UNIT_TEST(bqt_08_columns_have_the_limits_of_the_service)
     }
 }
 
-TEST_CLAUSES("BQT-08", bqt_08_a_replaced_label_is_not_a_new_one)
+static void bqt_08_a_replaced_label_is_not_a_new_one(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     for (uint8_t i = 0; i <= 65; i++) {
         const uint8_t key = i == 64 ? 1 : i + 1;
@@ -95,8 +99,9 @@ TEST_CLAUSES("BQT-08", bqt_08_a_replaced_label_is_not_a_new_one)
     testkit_close(kit);
 }
 
-UNIT_TEST(bqw_31_as_assumed_only_a_flush_at_the_cursor_is_ok)
+static void bqw_31_as_assumed_only_a_flush_at_the_cursor_is_ok(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(PROFILE_OBSERVED, "reflush", 1 + REFLUSH_OK_AT_CURSOR);
     assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
     assert_int_equal(append(kit, S1, 0, "ab"), PORT_OK);
@@ -106,8 +111,9 @@ UNIT_TEST(bqw_31_as_assumed_only_a_flush_at_the_cursor_is_ok)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BQW-29", bqw_29_a_missing_table_may_end_the_call)
+static void bqw_29_a_missing_table_may_end_the_call(void **state)
 {
+    (void)state;
     for (uint32_t reading = 0; reading <= CALL_ERROR_ENDS; reading++) {
         struct testkit *kit = start_with(PROFILE_DOCUMENTED, "call_error", 1 + reading);
         assert_int_equal(append(kit, OTHER "/_default", NO_OFFSET, "a"), PORT_PERMISSION_DENIED);
@@ -135,8 +141,9 @@ append_raw(struct testkit *kit, const struct bigquery_proto_schema *schema, bool
     return replies.items[0].status.count == 0;
 }
 
-TEST_CLAUSES("BQW-09", bqw_09_a_later_schema_may_be_ignored)
+static void bqw_09_a_later_schema_may_be_ignored(void **state)
 {
+    (void)state;
     const struct bigquery_field_descriptor field = {.name = BYTES_LITERAL("unknown"), .number = 1};
     const struct bigquery_descriptor descriptor = {.field = {(const void *[]){&field}, 1}};
     for (uint32_t reading = 0; reading <= LATER_SCHEMA_IGNORED; reading++) {
@@ -149,8 +156,9 @@ TEST_CLAUSES("BQW-09", bqw_09_a_later_schema_may_be_ignored)
     }
 }
 
-TEST_CLAUSES("BQW-37", bqw_37_a_newer_connection_may_fence_a_late_append)
+static void bqw_37_a_newer_connection_may_fence_a_late_append(void **state)
 {
+    (void)state;
     for (uint32_t reading = 0; reading <= LATE_APPEND_ACCEPTED; reading++) {
         struct testkit *kit = start_with(PROFILE_DOCUMENTED, "late_append", 1 + reading);
         assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
@@ -175,8 +183,9 @@ static bool is_drawn(const struct model_type *type, const char *clause)
     return false;
 }
 
-UNIT_TEST(a_run_can_draw_whatever_a_clause_permits)
+static void a_run_can_draw_whatever_a_clause_permits(void **state)
 {
+    (void)state;
     /* The model always does these, or an option says when. */
     static const char fixed[] = "BQW-16 BQW-43 BQJ-37 GCS-12 GCS-22";
     const struct model_type *types[] = {&bigquery_model, &storage_model};
@@ -194,3 +203,14 @@ UNIT_TEST(a_run_can_draw_whatever_a_clause_permits)
                      bigquery_cancel_job_method.id +
                          4); /* and insertAll, getQueryResults, and the two calls of an upload */
 }
+
+TEST_MAIN(bigquery_clients,
+          TEST(bqw_07_a_stream_has_schema_location_and_times),
+          TEST(visible_rows_of_a_created_table_are_read_back),
+          TEST(bqt_08_columns_have_the_limits_of_the_service),
+          TEST_CLAUSES("BQT-08", bqt_08_a_replaced_label_is_not_a_new_one),
+          TEST(bqw_31_as_assumed_only_a_flush_at_the_cursor_is_ok),
+          TEST_CLAUSES("BQW-29", bqw_29_a_missing_table_may_end_the_call),
+          TEST_CLAUSES("BQW-09", bqw_09_a_later_schema_may_be_ignored),
+          TEST_CLAUSES("BQW-37", bqw_37_a_newer_connection_may_fence_a_late_append),
+          TEST(a_run_can_draw_whatever_a_clause_permits))

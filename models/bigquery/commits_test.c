@@ -52,8 +52,9 @@ static bool has_commit_time(struct testkit *kit, const char *stream)
 }
 
 /* Goal: BQW-38, BQW-40, BQW-43. Method: one stream that is not ready holds the other back. */
-TEST_CLAUSES("BQW-38 BQW-40 BQW-43", bqw_38_a_commit_shows_all_streams_or_none)
+static void bqw_38_a_commit_shows_all_streams_or_none(void **state)
 {
+    (void)state;
     struct testkit *kit = two_pending(start());
     assert_int_equal(flush(kit, S1, 0), PORT_INVALID_ARGUMENT);
     assert_int_equal(outcome(kit, S1 " " S2), BIGQUERY_INVALID_STREAM_STATE);
@@ -67,8 +68,9 @@ TEST_CLAUSES("BQW-38 BQW-40 BQW-43", bqw_38_a_commit_shows_all_streams_or_none)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BQW-39", bqw_39_a_commit_has_limits)
+static void bqw_39_a_commit_has_limits(void **state)
 {
+    (void)state;
     for (uint32_t by_bytes = 0; by_bytes < 2; by_bytes++) {
         struct testkit *kit =
             two_pending(by_bytes ? start_with(PROFILE_DOCUMENTED, "commit_bytes_max", 6)
@@ -82,8 +84,9 @@ TEST_CLAUSES("BQW-39", bqw_39_a_commit_has_limits)
     }
 }
 
-TEST_CLAUSES("BQW-41", bqw_41_stream_errors_say_why)
+static void bqw_41_stream_errors_say_why(void **state)
 {
+    (void)state;
     struct testkit *kit = start_buffered();
     assert_int_equal(finalize(kit, S1), PORT_OK);
     assert_int_equal(outcome(kit, S1), BIGQUERY_INVALID_STREAM_TYPE);
@@ -93,8 +96,9 @@ TEST_CLAUSES("BQW-41", bqw_41_stream_errors_say_why)
 }
 
 /* Goal: under both readings. Method: named twice, committed again, and again beside one that is not. */
-TEST_CLAUSES("BQW-42", bqw_42_a_stream_is_committed_once)
+static void bqw_42_a_stream_is_committed_once(void **state)
 {
+    (void)state;
     for (uint32_t reading = 0; reading <= RECOMMIT_OK; reading++) {
         struct testkit *kit = two_pending(start_with(PROFILE_DOCUMENTED, "recommit", 1 + reading));
         assert_int_equal(finalize(kit, S2), PORT_OK);
@@ -108,8 +112,9 @@ TEST_CLAUSES("BQW-42", bqw_42_a_stream_is_committed_once)
 }
 
 /* Goal: four hours from the first finalizing; what is committed stays so. */
-TEST_CLAUSES("BQW-06", bqw_06_a_finalized_stream_waits_four_hours)
+static void bqw_06_a_finalized_stream_waits_four_hours(void **state)
 {
+    (void)state;
     struct testkit *kit = two_pending(start());
     assert_int_equal(finalize(kit, S2), PORT_OK);
     testkit_run_for(kit, HOURS(4) - 1);
@@ -122,8 +127,9 @@ TEST_CLAUSES("BQW-06", bqw_06_a_finalized_stream_waits_four_hours)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BQW-06", bqw_06_a_day_counts_from_the_creation_or_the_last_append)
+static void bqw_06_a_day_counts_from_the_creation_or_the_last_append(void **state)
 {
+    (void)state;
     for (uint32_t from = 0; from <= PENDING_FROM_APPEND; from++) {
         struct testkit *kit =
             two_pending(start_with(PROFILE_DOCUMENTED, "pending_ttl_from", 1 + from));
@@ -137,3 +143,11 @@ TEST_CLAUSES("BQW-06", bqw_06_a_day_counts_from_the_creation_or_the_last_append)
         testkit_close(kit);
     }
 }
+
+TEST_MAIN(commits,
+          TEST_CLAUSES("BQW-38 BQW-40 BQW-43", bqw_38_a_commit_shows_all_streams_or_none),
+          TEST_CLAUSES("BQW-39", bqw_39_a_commit_has_limits),
+          TEST_CLAUSES("BQW-41", bqw_41_stream_errors_say_why),
+          TEST_CLAUSES("BQW-42", bqw_42_a_stream_is_committed_once),
+          TEST_CLAUSES("BQW-06", bqw_06_a_finalized_stream_waits_four_hours),
+          TEST_CLAUSES("BQW-06", bqw_06_a_day_counts_from_the_creation_or_the_last_append))

@@ -17,8 +17,9 @@ static struct testkit *two_tables(void)
     return kit;
 }
 
-TEST_CLAUSES("BQW-26", bqw_26_default_streams_share_a_connection_and_are_named_then)
+static void bqw_26_default_streams_share_a_connection_and_are_named_then(void **state)
 {
+    (void)state;
     struct testkit *kit = two_tables();
     assert_int_equal(append(kit, "", NO_OFFSET, "b"), PORT_OK);
     assert_int_equal(append(kit, OTHER, NO_OFFSET, "c"), PORT_OK);
@@ -30,8 +31,9 @@ TEST_CLAUSES("BQW-26", bqw_26_default_streams_share_a_connection_and_are_named_t
     testkit_close(kit);
 }
 
-UNIT_TEST(bqw_26_an_explicit_stream_shares_none)
+static void bqw_26_an_explicit_stream_shares_none(void **state)
 {
+    (void)state;
     struct testkit *kit = two_tables();
     assert_int_equal(create(kit, TABLE, BIGQUERY_COMMITTED), PORT_OK);
     assert_int_equal(append(kit, S2, 0, "b"), PORT_INVALID_ARGUMENT);
@@ -66,15 +68,17 @@ append_without_schema(struct testkit *kit, uint64_t connection, const char *stre
         kit, connection, PORT_STREAM_SEND, &bigquery_append_rows_method, &request);
 }
 
-UNIT_TEST(bqw_26_another_table_needs_its_own_schema)
+static void bqw_26_another_table_needs_its_own_schema(void **state)
 {
+    (void)state;
     struct testkit *kit = two_tables();
     assert_int_equal(append_without_schema(kit, CONNECTION, OTHER), PORT_INVALID_ARGUMENT);
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BQW-18", bqw_18_a_refused_request_still_names_stream_and_schema)
+static void bqw_18_a_refused_request_still_names_stream_and_schema(void **state)
 {
+    (void)state;
     struct testkit *kit = two_tables();
     see_refused(kit, 2, DEFAULT);
     assert_int_equal(visible(kit), 1);
@@ -86,8 +90,9 @@ TEST_CLAUSES("BQW-18", bqw_18_a_refused_request_still_names_stream_and_schema)
     testkit_close(kit);
 }
 
-UNIT_TEST(bqw_19_an_oversized_request_still_names_stream_and_schema)
+static void bqw_19_an_oversized_request_still_names_stream_and_schema(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(PROFILE_DOCUMENTED, "append_bytes_max", 40);
     assert_int_equal(append(kit, DEFAULT, NO_OFFSET, "a"), PORT_INVALID_ARGUMENT);
     assert_int_equal(append_without_schema(kit, CONNECTION, ""), PORT_OK);
@@ -95,8 +100,9 @@ UNIT_TEST(bqw_19_an_oversized_request_still_names_stream_and_schema)
     testkit_close(kit);
 }
 
-UNIT_TEST(bqw_33_the_observed_profile_refuses_without_a_draw)
+static void bqw_33_the_observed_profile_refuses_without_a_draw(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(PROFILE_OBSERVED, "flush_finalized", 0);
     assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
     assert_int_equal(append(kit, S1, 0, "a"), PORT_OK);
@@ -106,8 +112,9 @@ UNIT_TEST(bqw_33_the_observed_profile_refuses_without_a_draw)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BQW-49", bqw_49_an_hour_has_so_many_streams)
+static void bqw_49_an_hour_has_so_many_streams(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(PROFILE_DOCUMENTED, "streams_per_hour", 1);
     assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_OK);
     assert_int_equal(create(kit, TABLE, BIGQUERY_BUFFERED), PORT_RESOURCE_EXHAUSTED);
@@ -116,8 +123,9 @@ TEST_CLAUSES("BQW-49", bqw_49_an_hour_has_so_many_streams)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BQW-50", bqw_50_a_connection_too_many_is_ended)
+static void bqw_50_a_connection_too_many_is_ended(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(PROFILE_DOCUMENTED, "connections_max", 1);
     assert_int_equal(append(kit, DEFAULT, NO_OFFSET, "a"), PORT_OK);
     assert_int_equal(append_on(kit, 2, PORT_STREAM_SEND, DEFAULT, NO_OFFSET, "b"),
@@ -128,3 +136,13 @@ TEST_CLAUSES("BQW-50", bqw_50_a_connection_too_many_is_ended)
     assert_int_equal(visible(kit), 2);
     testkit_close(kit);
 }
+
+TEST_MAIN(connections,
+          TEST_CLAUSES("BQW-26", bqw_26_default_streams_share_a_connection_and_are_named_then),
+          TEST(bqw_26_an_explicit_stream_shares_none),
+          TEST(bqw_26_another_table_needs_its_own_schema),
+          TEST_CLAUSES("BQW-18", bqw_18_a_refused_request_still_names_stream_and_schema),
+          TEST(bqw_19_an_oversized_request_still_names_stream_and_schema),
+          TEST(bqw_33_the_observed_profile_refuses_without_a_draw),
+          TEST_CLAUSES("BQW-49", bqw_49_an_hour_has_so_many_streams),
+          TEST_CLAUSES("BQW-50", bqw_50_a_connection_too_many_is_ended))

@@ -10,8 +10,9 @@
 
 #define INSERT "INSERT t (id) VALUES ('a')"
 
-TEST_CLAUSES("BQD-09", the_twenty_sixth_statement_in_ten_seconds_may_fail)
+static void the_twenty_sixth_statement_in_ten_seconds_may_fail(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     (void)testkit_pin(kit, "bigquery.dml_rate", "rate_limit_exceeded");
@@ -26,8 +27,9 @@ TEST_CLAUSES("BQD-09", the_twenty_sixth_statement_in_ten_seconds_may_fail)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQD-10", only_truncation_may_fail_after_an_append)
+static void only_truncation_may_fail_after_an_append(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     jobs_open(&jobs, PROFILE_ADVERSARY);
     struct testkit *kit = jobs.kit;
@@ -43,3 +45,7 @@ TEST_CLAUSES("BQD-10", only_truncation_may_fail_after_an_append)
     assert_int_equal(jobs_count(&jobs, "t"), 0);
     jobs_close(&jobs);
 }
+
+TEST_MAIN(bigquery_dml_limits,
+          TEST_CLAUSES("BQD-09", the_twenty_sixth_statement_in_ten_seconds_may_fail),
+          TEST_CLAUSES("BQD-10", only_truncation_may_fail_after_an_append))

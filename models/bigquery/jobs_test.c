@@ -44,8 +44,9 @@ static uint32_t state_of(struct jobs_kit *jobs, const char *id)
 
 /* Goal: a job is told by the three parts of its name, runs behind the answer, and what is no id is none.
  * Method: one of the caller's, one without; characters and a length that an id does not have. */
-TEST_CLAUSES("BQJ-01", bqj_01_a_job_runs_behind_its_answer)
+static void bqj_01_a_job_runs_behind_its_answer(void **state)
 {
+    (void)state;
     static const char *const wrong[] = {"a b", "a/b", "a.b", "\xc3\xa9"};
     static char long_id[1026];
     struct jobs_kit jobs;
@@ -79,8 +80,9 @@ TEST_CLAUSES("BQJ-01", bqj_01_a_job_runs_behind_its_answer)
 
 /* Goal: what is no job is refused. Method: nothing at all, two kinds at once, no table, dispositions that
  * there are not. */
-UNIT_TEST(bqj_01_a_job_is_of_one_kind)
+static void bqj_01_a_job_is_of_one_kind(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start(&jobs);
@@ -109,8 +111,9 @@ UNIT_TEST(bqj_01_a_job_is_of_one_kind)
 
 /* Goal: an id is used once, whatever its job is doing or has come to. Method: again at each state, behind a
  * failure, and by another project. */
-TEST_CLAUSES("BQJ-02", bqj_02_an_id_is_used_once)
+static void bqj_02_an_id_is_used_once(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start(&jobs);
@@ -134,8 +137,9 @@ TEST_CLAUSES("BQJ-02", bqj_02_an_id_is_used_once)
 
 /* Goal: a job is forgotten after half a year, and its id is taken all the same, unless it may be used
  * again. */
-TEST_CLAUSES("BQJ-03", bqj_03_a_job_is_forgotten)
+static void bqj_03_a_job_is_forgotten(void **state)
 {
+    (void)state;
     for (uint64_t reuse = 0; reuse < 2; reuse++) {
         struct jobs_kit jobs;
         struct jobs_load load;
@@ -155,8 +159,9 @@ TEST_CLAUSES("BQJ-03", bqj_03_a_job_is_forgotten)
 }
 
 /* Goal: an insert may be answered with a 5xx and have begun a job. Method: its fates. */
-TEST_CLAUSES("BQJ-04", bqj_04_a_5xx_says_nothing)
+static void bqj_04_a_5xx_says_nothing(void **state)
 {
+    (void)state;
     clause_check_fate(&bigquery_model,
                       &bigquery_insert_job_method,
                       "ambiguous_internal",
@@ -181,8 +186,9 @@ TEST_CLAUSES("BQJ-04", bqj_04_a_5xx_says_nothing)
 
 /* Goal: states follow each other; an error before the end is no failure. Method: a job that reports one and
  * succeeds. */
-TEST_CLAUSES("BQJ-05", bqj_05_an_early_error_is_no_failure)
+static void bqj_05_an_early_error_is_no_failure(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start(&jobs);
@@ -203,8 +209,9 @@ TEST_CLAUSES("BQJ-05", bqj_05_an_early_error_is_no_failure)
 
 /* Goal: a job that failed stays so and did nothing; the same under another id does. Method: each failure that
  * is not its own. */
-TEST_CLAUSES("BQJ-06 BQJ-07", bqj_06_a_failed_job_had_no_effect)
+static void bqj_06_a_failed_job_had_no_effect(void **state)
 {
+    (void)state;
     static const struct {
         const char *outcome;
         enum bigquery_reason reason;
@@ -234,8 +241,9 @@ TEST_CLAUSES("BQJ-06 BQJ-07", bqj_06_a_failed_job_had_no_effect)
 
 /* Goal: a look finds a job where it is, and without a location where the reading says. Method: jobs in three
  * places, with each reading; an insert that names another place. */
-TEST_CLAUSES("BQJ-08", bqj_08_a_look_needs_the_location)
+static void bqj_08_a_look_needs_the_location(void **state)
 {
+    (void)state;
     static const struct {
         const char *location;
         bool found[2]; /* by reading */
@@ -267,8 +275,9 @@ TEST_CLAUSES("BQJ-08", bqj_08_a_look_needs_the_location)
 }
 
 /* Goal: a second job of an id may be answered by the first one, for a day, and begins nothing. */
-TEST_CLAUSES("BQJ-30", bqj_30_a_second_job_may_be_absorbed)
+static void bqj_30_a_second_job_may_be_absorbed(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start_as(&jobs, PROFILE_ADVERSARY);
@@ -286,8 +295,9 @@ TEST_CLAUSES("BQJ-30", bqj_30_a_second_job_may_be_absorbed)
 
 /* Goal: a job that takes long is cut short when faults end, and one that would fail does not. Method: each
  * length, before and while it runs; a job that is healed. */
-UNIT_TEST(bqj_16_a_job_may_take_hours)
+static void bqj_16_a_job_may_take_hours(void **state)
 {
+    (void)state;
     static const struct {
         const char *outcome;
         nanos length;
@@ -322,8 +332,9 @@ UNIT_TEST(bqj_16_a_job_may_take_hours)
 
 /* Goal: the heal finds jobs at any point of their course. Method: one that runs since hours, one that just
  * began, one that would fail. */
-UNIT_TEST(bqj_16_the_heal_cuts_short)
+static void bqj_16_the_heal_cuts_short(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start(&jobs);
@@ -349,8 +360,9 @@ UNIT_TEST(bqj_16_the_heal_cuts_short)
 
 /* Goal: a project has so many loads and copies a day, those that fail included, and a new day has new ones.
  * Method: two of each, then one too many. */
-TEST_CLAUSES("BQJ-16", bqj_16_a_day_has_so_many_jobs)
+static void bqj_16_a_day_has_so_many_jobs(void **state)
 {
+    (void)state;
     for (uint32_t is_copy = 0; is_copy < 2; is_copy++) {
         struct jobs_kit jobs;
         struct jobs_load load;
@@ -377,8 +389,9 @@ TEST_CLAUSES("BQJ-16", bqj_16_a_day_has_so_many_jobs)
 }
 
 /* Goal: so many jobs may be under way. */
-UNIT_TEST(bqj_16_so_many_jobs_are_under_way)
+static void bqj_16_so_many_jobs_are_under_way(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start_with(&jobs, "pending_jobs_max", 2);
@@ -391,8 +404,9 @@ UNIT_TEST(bqj_16_so_many_jobs_are_under_way)
 }
 
 /* Goal: a table is written to so often a day; a job that fails counts. */
-UNIT_TEST(bqj_16_a_table_is_written_so_often_a_day)
+static void bqj_16_a_table_is_written_so_often_a_day(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start_with(&jobs, "table_writes_per_day", 2);
@@ -408,8 +422,9 @@ UNIT_TEST(bqj_16_a_table_is_written_so_often_a_day)
 }
 
 /* Goal: a job has so many sources at most. Method: the number, and one more, of each kind. */
-TEST_CLAUSES("BQJ-14", bqj_14_a_job_has_so_many_sources)
+static void bqj_14_a_job_has_so_many_sources(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     jobs_open(&jobs, PROFILE_DOCUMENTED);
@@ -457,8 +472,9 @@ static enum port_code delete_table(struct jobs_kit *jobs, const char *dataset, c
 
 /* Goal: the datasets of the tables and the further ones are there, at their location; nothing is written
  * to another one. */
-TEST_CLAUSES("BQT-06", bqt_06_a_dataset_has_a_location)
+static void bqt_06_a_dataset_has_a_location(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     jobs_open(&jobs, PROFILE_DOCUMENTED);
@@ -482,8 +498,9 @@ TEST_CLAUSES("BQT-06", bqt_06_a_dataset_has_a_location)
 
 /* Goal: a table of a dataset with a lifetime goes at its end, and is missed once; one of another dataset
  * stays. */
-TEST_CLAUSES("BQT-04", bqt_04_a_table_has_a_lifetime)
+static void bqt_04_a_table_has_a_lifetime(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start_with(&jobs, "dataset_table_lifetime", HOURS(2));
@@ -506,8 +523,9 @@ TEST_CLAUSES("BQT-04", bqt_04_a_table_has_a_lifetime)
 
 /* Goal: a table is deleted once, with its rows, and may be made again. Method: one of a job's own, one of the
  * scenario's. */
-TEST_CLAUSES("BQT-05", bqt_05_a_table_is_deleted_once)
+static void bqt_05_a_table_is_deleted_once(void **state)
 {
+    (void)state;
     static const char *const tables[] = {"other", "t"};
     for (size_t i = 0; i < ARRAY_COUNT(tables); i++) {
         struct jobs_kit jobs;
@@ -541,8 +559,9 @@ static uint64_t identity_of(const char *id, const char *location, const char *ur
 }
 
 /* Goal: a job is recognised by its name, whatever it is to do; one that the service names has none. */
-UNIT_TEST(a_job_is_known_by_its_name)
+static void a_job_is_known_by_its_name(void **state)
 {
+    (void)state;
     const uint64_t identity = identity_of("j", "US", "gs://staging/a");
     assert_true(identity != 0);
     assert_true(identity == identity_of("j", "US", "gs://staging/b"));
@@ -554,8 +573,9 @@ UNIT_TEST(a_job_is_known_by_its_name)
 }
 
 /* Goal: what a job does is in the digest. Method: two runs, one of which is ahead. */
-UNIT_TEST(jobs_are_in_the_digest)
+static void jobs_are_in_the_digest(void **state)
 {
+    (void)state;
     struct jobs_kit a;
     struct jobs_kit b;
     struct jobs_load load;
@@ -575,8 +595,9 @@ UNIT_TEST(jobs_are_in_the_digest)
     jobs_close(&b);
 }
 
-TEST_CLAUSES("BQJ-15", bqj_15_a_cancelled_job_may_complete)
+static void bqj_15_a_cancelled_job_may_complete(void **state)
 {
+    (void)state;
     const struct bigquery_get_job_request cancel = {
         BYTES_LITERAL("p"), BYTES_LITERAL("j"), BYTES_LITERAL("US")};
     for (uint32_t is_late = 0; is_late < 2; is_late++) {
@@ -599,3 +620,26 @@ TEST_CLAUSES("BQJ-15", bqj_15_a_cancelled_job_may_complete)
         jobs_close(&jobs);
     }
 }
+
+TEST_MAIN(bigquery_jobs,
+          TEST_CLAUSES("BQJ-01", bqj_01_a_job_runs_behind_its_answer),
+          TEST(bqj_01_a_job_is_of_one_kind),
+          TEST_CLAUSES("BQJ-02", bqj_02_an_id_is_used_once),
+          TEST_CLAUSES("BQJ-03", bqj_03_a_job_is_forgotten),
+          TEST_CLAUSES("BQJ-04", bqj_04_a_5xx_says_nothing),
+          TEST_CLAUSES("BQJ-05", bqj_05_an_early_error_is_no_failure),
+          TEST_CLAUSES("BQJ-06 BQJ-07", bqj_06_a_failed_job_had_no_effect),
+          TEST_CLAUSES("BQJ-08", bqj_08_a_look_needs_the_location),
+          TEST_CLAUSES("BQJ-30", bqj_30_a_second_job_may_be_absorbed),
+          TEST(bqj_16_a_job_may_take_hours),
+          TEST(bqj_16_the_heal_cuts_short),
+          TEST_CLAUSES("BQJ-16", bqj_16_a_day_has_so_many_jobs),
+          TEST(bqj_16_so_many_jobs_are_under_way),
+          TEST(bqj_16_a_table_is_written_so_often_a_day),
+          TEST_CLAUSES("BQJ-14", bqj_14_a_job_has_so_many_sources),
+          TEST_CLAUSES("BQT-06", bqt_06_a_dataset_has_a_location),
+          TEST_CLAUSES("BQT-04", bqt_04_a_table_has_a_lifetime),
+          TEST_CLAUSES("BQT-05", bqt_05_a_table_is_deleted_once),
+          TEST(a_job_is_known_by_its_name),
+          TEST(jobs_are_in_the_digest),
+          TEST_CLAUSES("BQJ-15", bqj_15_a_cancelled_job_may_complete))

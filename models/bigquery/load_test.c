@@ -41,8 +41,9 @@ static uint32_t created(const struct jobs_kit *jobs)
 
 /* Goal: the rows of a load appear at its end and together, or not at all. Method: two objects, seen at every
  * step; the second one missing; the second one no file. */
-TEST_CLAUSES("BQJ-09", bqj_09_a_load_is_whole)
+static void bqj_09_a_load_is_whole(void **state)
 {
+    (void)state;
     static const char *const seconds[] = {
         "gs://staging/b", "gs://staging/none", "gs://staging/none"};
     static const enum bigquery_reason reasons[] = {
@@ -74,8 +75,9 @@ TEST_CLAUSES("BQJ-09", bqj_09_a_load_is_whole)
 
 /* Goal: rows are recognised by what they hold: as they would be if they had been appended. Method: the
  * digest of a row's wire form; generations go on. */
-UNIT_TEST(bqj_09_rows_are_what_was_staged)
+static void bqj_09_rows_are_what_was_staged(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     static const uint8_t row[] = {1 << 3 | 2, 1, 'b'};
@@ -94,8 +96,9 @@ UNIT_TEST(bqj_09_rows_are_what_was_staged)
 /* --- dispositions -------------------------------------------------------------------------------- */
 
 /* Goal: each disposition does to rows what it says. Method: the same load twice, under two ids. */
-TEST_CLAUSES("BQJ-10 BQJ-11", bqj_10_dispositions_decide_what_stays)
+static void bqj_10_dispositions_decide_what_stays(void **state)
 {
+    (void)state;
     static const struct {
         enum bigquery_write_disposition write;
         enum bigquery_reason second;
@@ -129,8 +132,9 @@ TEST_CLAUSES("BQJ-10 BQJ-11", bqj_10_dispositions_decide_what_stays)
 }
 
 /* Goal: a table is made, or must be there. */
-UNIT_TEST(bqj_10_a_table_is_made_or_not)
+static void bqj_10_a_table_is_made_or_not(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     (void)kit_without_table(&jobs);
@@ -157,8 +161,9 @@ UNIT_TEST(bqj_10_a_table_is_made_or_not)
 
 /* Goal: a load reads its objects at its start or at its end, as they are then. Method: one that is replaced,
  * one that is deleted in between. */
-TEST_CLAUSES("BQJ-13", bqj_13_objects_are_read_at_some_time)
+static void bqj_13_objects_are_read_at_some_time(void **state)
 {
+    (void)state;
     for (uint32_t is_early = 0; is_early < 2; is_early++) {
         struct jobs_kit jobs;
         struct jobs_load load;
@@ -186,8 +191,9 @@ TEST_CLAUSES("BQJ-13", bqj_13_objects_are_read_at_some_time)
 }
 
 /* Goal: an object that is gone fails a load; a generation in a name does; a pattern is for all that match. */
-UNIT_TEST(bqj_13_names_are_of_objects)
+static void bqj_13_names_are_of_objects(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start(&jobs);
@@ -224,8 +230,9 @@ static uint32_t column_mode(struct jobs_kit *jobs, const char *name)
 
 /* Goal: a load's schema changes the table as far as the load may; a new REQUIRED column is refused at once.
  * Method: a column more, with and without leave; REQUIRED; a wish to tighten; another type. */
-TEST_CLAUSES("BQJ-31", bqj_31_a_column_is_added_with_leave)
+static void bqj_31_a_column_is_added_with_leave(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start(&jobs);
@@ -255,8 +262,9 @@ TEST_CLAUSES("BQJ-31", bqj_31_a_column_is_added_with_leave)
 }
 
 /* Goal: a REQUIRED column wants values, and is relaxed with leave only. Method: a table that a load made. */
-TEST_CLAUSES("BQJ-31", bqj_31_a_column_is_relaxed_with_leave)
+static void bqj_31_a_column_is_relaxed_with_leave(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     (void)kit_without_table(&jobs);
@@ -287,8 +295,9 @@ TEST_CLAUSES("BQJ-31", bqj_31_a_column_is_relaxed_with_leave)
 
 /* Goal: what the load's schema lacks is left out without a word; without a schema the file's own counts.
  * Method: an object with a column that the table lacks. */
-TEST_CLAUSES("BQJ-32", bqj_32_what_the_schema_lacks_is_left_out)
+static void bqj_32_what_the_schema_lacks_is_left_out(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     static const uint8_t row[] = {1 << 3 | 2, 1, 'x'};
@@ -319,8 +328,9 @@ static void put_parquet(struct jobs_kit *jobs, const char *columns)
 }
 
 /* Goal: an object is read as what it is, and not as another format. */
-UNIT_TEST(bqj_33_a_format_is_not_another_one)
+static void bqj_33_a_format_is_not_another_one(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start(&jobs);
@@ -337,8 +347,9 @@ UNIT_TEST(bqj_33_a_format_is_not_another_one)
 
 /* Goal: Parquet has no JSON column, and lists only when they are asked for. Method: a column of each, in both
  * formats; what a row of two items comes to. */
-TEST_CLAUSES("BQJ-33", bqj_33_parquet_lacks_json_and_lists)
+static void bqj_33_parquet_lacks_json_and_lists(void **state)
 {
+    (void)state;
     static const char tags[] =
         "{\"name\":\"id\",\"type\":{\"type\":\"array\",\"items\":\"string\"}}";
     struct jobs_kit jobs;
@@ -379,8 +390,9 @@ TEST_CLAUSES("BQJ-33", bqj_33_parquet_lacks_json_and_lists)
 
 /* Goal: a logical type is what the load's schema calls it, when the load says that logical types count.
  * Method: each type under its own name and under another one. */
-TEST_CLAUSES("BQJ-34", bqj_34_logical_types_count_when_asked)
+static void bqj_34_logical_types_count_when_asked(void **state)
 {
+    (void)state;
     static const struct {
         const char *type;
         enum bigquery_field_type wanted;
@@ -481,8 +493,9 @@ static void fill_parts(struct jobs_kit *jobs)
 
 /* Goal: a copy takes all rows of its sources to its table, at once, and leaves them where they are; a table
  * must be empty unless it is said what becomes of its rows. */
-TEST_CLAUSES("BQJ-35", bqj_35_a_copy_takes_all_rows)
+static void bqj_35_a_copy_takes_all_rows(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     start(&jobs);
     fill_parts(&jobs);
@@ -509,8 +522,9 @@ TEST_CLAUSES("BQJ-35", bqj_35_a_copy_takes_all_rows)
 }
 
 /* Goal: a copy fails whole for a source that is gone or has other columns, and for a table that has. */
-TEST_CLAUSES("BQJ-35", bqj_35_sources_have_the_columns_of_the_table)
+static void bqj_35_sources_have_the_columns_of_the_table(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start(&jobs);
@@ -536,8 +550,9 @@ TEST_CLAUSES("BQJ-35", bqj_35_sources_have_the_columns_of_the_table)
 
 /* Goal: a query takes all rows of a table to another one, which may keep its columns. Method: the query that
  * is understood, and some that are not. */
-TEST_CLAUSES("BQJ-21", bqj_21_a_query_writes_as_other_jobs_do)
+static void bqj_21_a_query_writes_as_other_jobs_do(void **state)
 {
+    (void)state;
     static const char *const wrong[] = {"SELECT 1",
                                         "SELECT * FROM `p.tmp` WHERE id",
                                         "SELECT * FROM `a.b.c.d`",
@@ -569,8 +584,9 @@ TEST_CLAUSES("BQJ-21", bqj_21_a_query_writes_as_other_jobs_do)
 }
 
 /* Goal: rows that came by streams are rows as others are. Method: an append, and a load that replaces it. */
-UNIT_TEST(bqj_10_rows_of_streams_are_replaced)
+static void bqj_10_rows_of_streams_are_replaced(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start(&jobs);
@@ -602,8 +618,9 @@ UNIT_TEST(bqj_10_rows_of_streams_are_replaced)
 
 /* Goal: a job that makes a table of the scenario's, or changes its columns, is noted as having done so, and so
  * is one that meets rows there; tables of jobs' own are not. */
-UNIT_TEST(bqj_10_what_a_job_makes_of_a_table_is_noted)
+static void bqj_10_what_a_job_makes_of_a_table_is_noted(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     (void)kit_without_table(&jobs);
@@ -630,8 +647,9 @@ UNIT_TEST(bqj_10_what_a_job_makes_of_a_table_is_noted)
 }
 
 /* Goal: a table of any name is made where its dataset is, once, with the columns that were asked for. */
-UNIT_TEST(bqt_06_a_table_is_made_in_a_dataset_that_is_there)
+static void bqt_06_a_table_is_made_in_a_dataset_that_is_there(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start(&jobs);
@@ -663,8 +681,9 @@ UNIT_TEST(bqt_06_a_table_is_made_in_a_dataset_that_is_there)
 
 /* Goal: rows that stood in a table before are in the way of WRITE_EMPTY, of a load and of a copy, and are
  * nobody's when they are replaced. */
-UNIT_TEST(bqj_10_rows_from_before_are_in_the_way)
+static void bqj_10_rows_from_before_are_in_the_way(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     jobs_open(&jobs, PROFILE_DOCUMENTED);
@@ -698,8 +717,9 @@ static void start_with_text(struct jobs_kit *jobs, const char *key, const char *
 }
 
 /* Goal: a copy of plain tables is refused by a table that is partitioned, clustered, or has a further default. */
-TEST_CLAUSES("BQJ-36", bqj_36_a_copy_needs_the_layout_of_its_table)
+static void bqj_36_a_copy_needs_the_layout_of_its_table(void **state)
 {
+    (void)state;
     static const char *const keys[] = {"cluster_by", "partition_by", "column_default"};
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
         struct jobs_kit jobs;
@@ -721,8 +741,9 @@ TEST_CLAUSES("BQJ-36", bqj_36_a_copy_needs_the_layout_of_its_table)
 }
 
 /* Goal: the insert itself may return a failed job. */
-TEST_CLAUSES("BQJ-38", bqj_38_a_load_without_its_table_may_fail_at_once)
+static void bqj_38_a_load_without_its_table_may_fail_at_once(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start_with_text(&jobs, "location", "US");
@@ -737,8 +758,9 @@ TEST_CLAUSES("BQJ-38", bqj_38_a_load_without_its_table_may_fail_at_once)
 }
 
 /* Goal: the sixth load of a table within ten seconds fails, and a later one does not. */
-UNIT_TEST(bqt_02_loads_count_as_changes_of_their_table)
+static void bqt_02_loads_count_as_changes_of_their_table(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     start_with_text(&jobs, "location", "US");
@@ -751,3 +773,27 @@ UNIT_TEST(bqt_02_loads_count_as_changes_of_their_table)
     assert_int_equal(jobs_do_load(&jobs, "7", &load), BIGQUERY_REASON_NONE);
     jobs_close(&jobs);
 }
+
+TEST_MAIN(bigquery_load,
+          TEST(bqj_10_what_a_job_makes_of_a_table_is_noted),
+          TEST(bqj_10_rows_from_before_are_in_the_way),
+          TEST(bqt_06_a_table_is_made_in_a_dataset_that_is_there),
+          TEST_CLAUSES("BQJ-09", bqj_09_a_load_is_whole),
+          TEST(bqj_09_rows_are_what_was_staged),
+          TEST_CLAUSES("BQJ-10 BQJ-11", bqj_10_dispositions_decide_what_stays),
+          TEST(bqj_10_a_table_is_made_or_not),
+          TEST(bqj_10_rows_of_streams_are_replaced),
+          TEST_CLAUSES("BQJ-13", bqj_13_objects_are_read_at_some_time),
+          TEST(bqj_13_names_are_of_objects),
+          TEST_CLAUSES("BQJ-31", bqj_31_a_column_is_added_with_leave),
+          TEST_CLAUSES("BQJ-31", bqj_31_a_column_is_relaxed_with_leave),
+          TEST_CLAUSES("BQJ-32", bqj_32_what_the_schema_lacks_is_left_out),
+          TEST(bqj_33_a_format_is_not_another_one),
+          TEST_CLAUSES("BQJ-33", bqj_33_parquet_lacks_json_and_lists),
+          TEST_CLAUSES("BQJ-34", bqj_34_logical_types_count_when_asked),
+          TEST_CLAUSES("BQJ-35", bqj_35_a_copy_takes_all_rows),
+          TEST_CLAUSES("BQJ-35", bqj_35_sources_have_the_columns_of_the_table),
+          TEST_CLAUSES("BQJ-21", bqj_21_a_query_writes_as_other_jobs_do),
+          TEST_CLAUSES("BQJ-36", bqj_36_a_copy_needs_the_layout_of_its_table),
+          TEST_CLAUSES("BQJ-38", bqj_38_a_load_without_its_table_may_fail_at_once),
+          TEST(bqt_02_loads_count_as_changes_of_their_table))

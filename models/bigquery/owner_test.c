@@ -26,8 +26,9 @@ static const struct bigquery_table *get(struct testkit *kit)
     return kit->payload;
 }
 
-UNIT_TEST(an_owner_adds_a_column_once_and_the_etag_moves)
+static void an_owner_adds_a_column_once_and_the_etag_moves(void **state)
 {
+    (void)state;
     struct testkit *kit = before(PROFILE_DOCUMENTED, OWNER_ADDS_COLUMN);
     assert_int_equal(get(kit)->schema->fields.count, 3);
     const struct bytes etag = get(kit)->etag;
@@ -37,8 +38,9 @@ UNIT_TEST(an_owner_adds_a_column_once_and_the_etag_moves)
     testkit_close(kit);
 }
 
-UNIT_TEST(bqw_63_a_permission_that_is_taken_stays_so)
+static void bqw_63_a_permission_that_is_taken_stays_so(void **state)
 {
+    (void)state;
     struct testkit *kit = before(PROFILE_OBSERVED, OWNER_REVOKES);
     assert_int_equal(flush(kit, S1, 1), PORT_PERMISSION_DENIED);
     testkit_heal(kit);
@@ -48,8 +50,9 @@ UNIT_TEST(bqw_63_a_permission_that_is_taken_stays_so)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BQW-48", bqw_48_streams_end_with_their_table)
+static void bqw_48_streams_end_with_their_table(void **state)
 {
+    (void)state;
     struct testkit *kit = before(PROFILE_DOCUMENTED, OWNER_RECREATES);
     assert_int_equal(flush(kit, S1, 1), PORT_NOT_FOUND);
     assert_int_equal(append_on(kit, 2, PORT_STREAM_SEND, S1, 2, "c"), PORT_NOT_FOUND);
@@ -59,8 +62,9 @@ TEST_CLAUSES("BQW-48", bqw_48_streams_end_with_their_table)
     testkit_close(kit);
 }
 
-UNIT_TEST(bqw_48_an_open_connection_misses_a_deleted_table)
+static void bqw_48_an_open_connection_misses_a_deleted_table(void **state)
 {
+    (void)state;
     const struct bigquery_delete_table_request request = {
         BYTES_LITERAL("p"), BYTES_LITERAL("d"), BYTES_LITERAL("t")};
     struct testkit *kit = start();
@@ -72,8 +76,9 @@ UNIT_TEST(bqw_48_an_open_connection_misses_a_deleted_table)
     testkit_close(kit);
 }
 
-UNIT_TEST(bqw_48_a_name_leads_to_the_old_table_for_a_while)
+static void bqw_48_a_name_leads_to_the_old_table_for_a_while(void **state)
 {
+    (void)state;
     struct testkit *kit = before(PROFILE_ADVERSARY, OWNER_RECREATES);
     (void)testkit_pin(kit, "bigquery.stale_name", "into_the_deleted_table");
     assert_int_equal(append(kit, DEFAULT, NO_OFFSET, "c"), PORT_OK);
@@ -123,8 +128,9 @@ static void append_wide(struct testkit *kit, const char *bytes, enum bigquery_mi
         PORT_OK);
 }
 
-TEST_CLAUSES("BQT-07", bqt_07_a_default_is_for_what_the_writer_has_no_field_for)
+static void bqt_07_a_default_is_for_what_the_writer_has_no_field_for(void **state)
 {
+    (void)state;
     struct testkit *kit = with_default();
     assert_int_equal(append(kit, DEFAULT, NO_OFFSET, "z"), PORT_OK);
     assert_kept(kit, DEFAULTED);
@@ -133,8 +139,9 @@ TEST_CLAUSES("BQT-07", bqt_07_a_default_is_for_what_the_writer_has_no_field_for)
     testkit_close(kit);
 }
 
-UNIT_TEST(bqw_24_a_writer_may_ask_for_defaults_from_a_request_on)
+static void bqw_24_a_writer_may_ask_for_defaults_from_a_request_on(void **state)
 {
+    (void)state;
     struct testkit *kit = with_default();
     append_wide(kit, BARE "\x1a\x01x", BIGQUERY_MISSING_IS_DEFAULT);
     assert_kept(kit, BARE "\x1a\x01x");
@@ -168,8 +175,9 @@ static enum port_code patch(struct testkit *kit, const char *origin, const char 
     return testkit_call(kit, &bigquery_patch_table_method, &request);
 }
 
-UNIT_TEST(bqt_07_a_patch_says_the_defaults_of_columns_that_are_there)
+static void bqt_07_a_patch_says_the_defaults_of_columns_that_are_there(void **state)
 {
+    (void)state;
     struct testkit *kit = with_default();
     const struct bigquery_table_field_schema *origin = get(kit)->schema->fields.items[2];
     assert_bytes_equal(origin->default_value_expression, BYTES_LITERAL("'up'"));
@@ -180,3 +188,13 @@ UNIT_TEST(bqt_07_a_patch_says_the_defaults_of_columns_that_are_there)
     assert_kept(kit, BARE);
     testkit_close(kit);
 }
+
+TEST_MAIN(owner,
+          TEST(an_owner_adds_a_column_once_and_the_etag_moves),
+          TEST(bqw_63_a_permission_that_is_taken_stays_so),
+          TEST_CLAUSES("BQW-48", bqw_48_streams_end_with_their_table),
+          TEST(bqw_48_an_open_connection_misses_a_deleted_table),
+          TEST(bqw_48_a_name_leads_to_the_old_table_for_a_while),
+          TEST_CLAUSES("BQT-07", bqt_07_a_default_is_for_what_the_writer_has_no_field_for),
+          TEST(bqw_24_a_writer_may_ask_for_defaults_from_a_request_on),
+          TEST(bqt_07_a_patch_says_the_defaults_of_columns_that_are_there))

@@ -48,8 +48,9 @@ create(struct testkit *kit, const char *name, const char *unit, const char *fiel
                         &(struct bigquery_insert_table_request){.table = &table});
 }
 
-UNIT_TEST(a_merged_row_is_journalled_under_one_resource)
+static void a_merged_row_is_journalled_under_one_resource(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit, UPSERT ";" UPSERT "; DELETE t WHERE TRUE;");
@@ -62,8 +63,9 @@ UNIT_TEST(a_merged_row_is_journalled_under_one_resource)
     jobs_close(&jobs);
 }
 
-UNIT_TEST(merges_that_overlap_both_insert_a_key)
+static void merges_that_overlap_both_insert_a_key(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_start(&jobs, "1", UPSERT);
@@ -73,8 +75,9 @@ UNIT_TEST(merges_that_overlap_both_insert_a_key)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQD-04", a_statement_that_conflicts_runs_again_or_fails)
+static void a_statement_that_conflicts_runs_again_or_fails(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit, UPSERT ";");
@@ -91,8 +94,9 @@ TEST_CLAUSES("BQD-04", a_statement_that_conflicts_runs_again_or_fails)
     jobs_close(&jobs);
 }
 
-UNIT_TEST(statements_on_different_partitions_do_not_conflict)
+static void statements_on_different_partitions_do_not_conflict(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     (void)testkit_pin(kit, "bigquery.dml_conflict", "fails");
@@ -105,8 +109,9 @@ UNIT_TEST(statements_on_different_partitions_do_not_conflict)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQD-03", two_statements_run_and_twenty_wait)
+static void two_statements_run_and_twenty_wait(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit, UPSERT ";");
@@ -124,8 +129,9 @@ TEST_CLAUSES("BQD-03", two_statements_run_and_twenty_wait)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQJ-22 BQD-06", a_repeated_request_id_waits_for_the_first_job)
+static void a_repeated_request_id_waits_for_the_first_job(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     const struct bigquery_query_request request = {
@@ -144,8 +150,9 @@ TEST_CLAUSES("BQJ-22 BQD-06", a_repeated_request_id_waits_for_the_first_job)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQI-08 BQW-52", only_queries_see_the_streaming_buffer)
+static void only_queries_see_the_streaming_buffer(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit, "INSERT t (id) VALUES ('a');");
@@ -161,8 +168,9 @@ TEST_CLAUSES("BQI-08 BQW-52", only_queries_see_the_streaming_buffer)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQI-09 BQI-10", streaming_learns_late_of_a_table_and_its_columns)
+static void streaming_learns_late_of_a_table_and_its_columns(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     (void)testkit_pin(kit, "bigquery.insert_route", "not_found_yet");
@@ -184,8 +192,9 @@ TEST_CLAUSES("BQI-09 BQI-10", streaming_learns_late_of_a_table_and_its_columns)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQI-11", rows_that_follow_a_truncation_may_be_dropped)
+static void rows_that_follow_a_truncation_may_be_dropped(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     (void)testkit_pin(kit, "bigquery.insert_route", "into_the_old_table");
@@ -198,8 +207,9 @@ TEST_CLAUSES("BQI-11", rows_that_follow_a_truncation_may_be_dropped)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQI-12", auto_is_the_time_of_the_insert)
+static void auto_is_the_time_of_the_insert(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit, "CREATE TABLE u (id STRING, stored TIMESTAMP);");
@@ -210,8 +220,9 @@ TEST_CLAUSES("BQI-12", auto_is_the_time_of_the_insert)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQP-01 BQP-02 BQP-03", partitioning_and_decorators_must_fit)
+static void partitioning_and_decorators_must_fit(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     static const char *const wrong[] = {"u$20251130",
@@ -238,8 +249,9 @@ TEST_CLAUSES("BQP-01 BQP-02 BQP-03", partitioning_and_decorators_must_fit)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQP-04", overwriting_a_partition_keeps_the_others_and_the_buffer)
+static void overwriting_a_partition_keeps_the_others_and_the_buffer(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit,
@@ -251,8 +263,9 @@ TEST_CLAUSES("BQP-04", overwriting_a_partition_keeps_the_others_and_the_buffer)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQW-27", only_a_dataset_in_us_is_found_without_the_routing_header)
+static void only_a_dataset_in_us_is_found_without_the_routing_header(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     struct bigquery_append_rows_request append = {.write_stream =
@@ -273,3 +286,18 @@ TEST_CLAUSES("BQW-27", only_a_dataset_in_us_is_found_without_the_routing_header)
                      PORT_INVALID_ARGUMENT);
     jobs_close(&jobs);
 }
+
+TEST_MAIN(bigquery_query_jobs,
+          TEST(a_merged_row_is_journalled_under_one_resource),
+          TEST(merges_that_overlap_both_insert_a_key),
+          TEST_CLAUSES("BQD-04", a_statement_that_conflicts_runs_again_or_fails),
+          TEST(statements_on_different_partitions_do_not_conflict),
+          TEST_CLAUSES("BQD-03", two_statements_run_and_twenty_wait),
+          TEST_CLAUSES("BQJ-22 BQD-06", a_repeated_request_id_waits_for_the_first_job),
+          TEST_CLAUSES("BQI-08 BQW-52", only_queries_see_the_streaming_buffer),
+          TEST_CLAUSES("BQI-09 BQI-10", streaming_learns_late_of_a_table_and_its_columns),
+          TEST_CLAUSES("BQI-11", rows_that_follow_a_truncation_may_be_dropped),
+          TEST_CLAUSES("BQI-12", auto_is_the_time_of_the_insert),
+          TEST_CLAUSES("BQP-01 BQP-02 BQP-03", partitioning_and_decorators_must_fit),
+          TEST_CLAUSES("BQP-04", overwriting_a_partition_keeps_the_others_and_the_buffer),
+          TEST_CLAUSES("BQW-27", only_a_dataset_in_us_is_found_without_the_routing_header))

@@ -83,8 +83,9 @@ static const struct bigquery_error *error_of(const struct testkit *kit, uint32_t
     return &none;
 }
 
-TEST_CLAUSES("BQI-01 BQI-02 BQI-03", an_invalid_row_stops_the_others_unless_it_is_skipped)
+static void an_invalid_row_stops_the_others_unless_it_is_skipped(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = start(&jobs, NULL, NULL);
     struct bigquery_insert_all_request request = PLAIN;
@@ -102,8 +103,9 @@ TEST_CLAUSES("BQI-01 BQI-02 BQI-03", an_invalid_row_stops_the_others_unless_it_i
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQI-04", a_successful_call_may_leave_valid_rows_out)
+static void a_successful_call_may_leave_valid_rows_out(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = start(&jobs, "bigquery.inserted_rows", "first_half");
     assert_int_equal(insert(kit, PLAIN, "", A " " B), PORT_OK);
@@ -113,8 +115,9 @@ TEST_CLAUSES("BQI-04", a_successful_call_may_leave_valid_rows_out)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQI-07", a_call_may_meet_a_rate_limit_or_quota)
+static void a_call_may_meet_a_rate_limit_or_quota(void **state)
 {
+    (void)state;
     for (uint32_t is_quota = 0; is_quota < 2; is_quota++) {
         struct jobs_kit jobs;
         struct testkit *kit = start(
@@ -128,8 +131,9 @@ TEST_CLAUSES("BQI-07", a_call_may_meet_a_rate_limit_or_quota)
     }
 }
 
-TEST_CLAUSES("BQW-53", an_insert_id_may_count_for_a_minute)
+static void an_insert_id_may_count_for_a_minute(void **state)
 {
+    (void)state;
     for (uint32_t ignores = 0; ignores < 2; ignores++) {
         struct jobs_kit jobs;
         struct testkit *kit =
@@ -144,8 +148,9 @@ TEST_CLAUSES("BQW-53", an_insert_id_may_count_for_a_minute)
     }
 }
 
-TEST_CLAUSES("BQI-05 BQI-06", a_request_has_limits_and_may_name_a_template)
+static void a_request_has_limits_and_may_name_a_template(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = start(&jobs, NULL, NULL);
     char id[130] = "";
@@ -179,8 +184,9 @@ static void two_columns(struct jobs_load *load)
     jobs_load_column(load, "n", BIGQUERY_FIELD_INTEGER, BIGQUERY_FIELD_NULLABLE);
 }
 
-TEST_CLAUSES("BQJ-12 BQJ-39", bad_json_records_fail_a_load_beyond_its_allowance)
+static void bad_json_records_fail_a_load_beyond_its_allowance(void **state)
 {
+    (void)state;
     const struct bytes lines = TEXT("{\"n\":1}\r\n\n{\"x\":2}\n{\"n\":");
     struct jobs_kit jobs;
     struct jobs_load load;
@@ -196,8 +202,9 @@ TEST_CLAUSES("BQJ-12 BQJ-39", bad_json_records_fail_a_load_beyond_its_allowance)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQJ-40", csv_options_decide_what_a_bad_record_is)
+static void csv_options_decide_what_a_bad_record_is(void **state)
 {
+    (void)state;
     const struct bytes text = TEXT("s,n\n\"a\nb\",1\nc\n\"\",\n");
     struct jobs_kit jobs;
     struct jobs_load load;
@@ -215,8 +222,9 @@ TEST_CLAUSES("BQJ-40", csv_options_decide_what_a_bad_record_is)
     jobs_close(&jobs);
 }
 
-UNIT_TEST(short_rows_of_a_wide_table_are_bounded)
+static void short_rows_of_a_wide_table_are_bounded(void **state)
 {
+    (void)state;
     enum {
         COLUMNS = 2000,
         ROWS = 18000
@@ -248,8 +256,9 @@ UNIT_TEST(short_rows_of_a_wide_table_are_bounded)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQJ-41 BQJ-42", a_file_may_bring_its_own_schema)
+static void a_file_may_bring_its_own_schema(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     struct testkit *kit = start(&jobs, NULL, NULL);
@@ -274,8 +283,9 @@ TEST_CLAUSES("BQJ-41 BQJ-42", a_file_may_bring_its_own_schema)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQJ-37", an_avro_string_may_become_an_interval)
+static void an_avro_string_may_become_an_interval(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct jobs_load load;
     (void)start(&jobs, NULL, NULL);
@@ -289,8 +299,9 @@ TEST_CLAUSES("BQJ-37", an_avro_string_may_become_an_interval)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQJ-43", an_upload_goes_on_from_what_arrived)
+static void an_upload_goes_on_from_what_arrived(void **state)
 {
+    (void)state;
     static uint8_t file[600 << 10];
     memcpy(memset(file, ' ', sizeof(file)), A, sizeof(A) - 1);
     struct jobs_kit jobs;
@@ -320,8 +331,9 @@ TEST_CLAUSES("BQJ-43", an_upload_goes_on_from_what_arrived)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQJ-45 BQJ-46", an_upload_refuses_small_chunks_and_may_be_lost)
+static void an_upload_refuses_small_chunks_and_may_be_lost(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = start(&jobs, NULL, NULL);
     const struct bigquery_insert_job_request insert_job = {.project_id = P};
@@ -337,8 +349,9 @@ TEST_CLAUSES("BQJ-45 BQJ-46", an_upload_refuses_small_chunks_and_may_be_lost)
 }
 
 /* Goal: a client that exits without waiting is judged by what its job does. */
-UNIT_TEST(a_job_that_is_to_fail_still_does_at_the_end_of_a_served_run)
+static void a_job_that_is_to_fail_still_does_at_the_end_of_a_served_run(void **state)
 {
+    (void)state;
     for (uint32_t fails = 0; fails < 2; fails++) {
         struct jobs_kit jobs;
         struct jobs_load load;
@@ -364,8 +377,9 @@ static enum port_code query(struct testkit *kit, const char *statement)
     return testkit_call(kit, &bigquery_query_method, &request);
 }
 
-TEST_CLAUSES("BQJ-44", a_select_keeps_its_result)
+static void a_select_keeps_its_result(void **state)
 {
+    (void)state;
     static const char *const others[] = {"SELECT 1 + 1",
                                          "SELECT * FROM d.t WHERE id",
                                          "SELECT * FROM d.t, d.t",
@@ -392,8 +406,9 @@ TEST_CLAUSES("BQJ-44", a_select_keeps_its_result)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQT-09", deleting_a_dataset_journals_the_rows_that_it_destroys)
+static void deleting_a_dataset_journals_the_rows_that_it_destroys(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = start(&jobs, NULL, NULL);
     struct bigquery_delete_dataset_request delete = {P, D, false};
@@ -411,8 +426,9 @@ TEST_CLAUSES("BQT-09", deleting_a_dataset_journals_the_rows_that_it_destroys)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQT-10", a_patch_of_a_dataset_keeps_what_it_does_not_name)
+static void a_patch_of_a_dataset_keeps_what_it_does_not_name(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = start(&jobs, NULL, NULL);
     const struct bigquery_label team = {TEXT("team"), TEXT("shop")};
@@ -439,3 +455,22 @@ TEST_CLAUSES("BQT-10", a_patch_of_a_dataset_keeps_what_it_does_not_name)
     }
     jobs_close(&jobs);
 }
+
+TEST_MAIN(bigquery_rest,
+          TEST_CLAUSES("BQI-01 BQI-02 BQI-03",
+                       an_invalid_row_stops_the_others_unless_it_is_skipped),
+          TEST_CLAUSES("BQI-04", a_successful_call_may_leave_valid_rows_out),
+          TEST_CLAUSES("BQI-07", a_call_may_meet_a_rate_limit_or_quota),
+          TEST(short_rows_of_a_wide_table_are_bounded),
+          TEST_CLAUSES("BQW-53", an_insert_id_may_count_for_a_minute),
+          TEST_CLAUSES("BQI-05 BQI-06", a_request_has_limits_and_may_name_a_template),
+          TEST_CLAUSES("BQJ-12 BQJ-39", bad_json_records_fail_a_load_beyond_its_allowance),
+          TEST_CLAUSES("BQJ-40", csv_options_decide_what_a_bad_record_is),
+          TEST_CLAUSES("BQJ-41 BQJ-42", a_file_may_bring_its_own_schema),
+          TEST_CLAUSES("BQJ-37", an_avro_string_may_become_an_interval),
+          TEST_CLAUSES("BQJ-45 BQJ-46", an_upload_refuses_small_chunks_and_may_be_lost),
+          TEST_CLAUSES("BQJ-43", an_upload_goes_on_from_what_arrived),
+          TEST(a_job_that_is_to_fail_still_does_at_the_end_of_a_served_run),
+          TEST_CLAUSES("BQJ-44", a_select_keeps_its_result),
+          TEST_CLAUSES("BQT-10", a_patch_of_a_dataset_keeps_what_it_does_not_name),
+          TEST_CLAUSES("BQT-09", deleting_a_dataset_journals_the_rows_that_it_destroys))

@@ -159,7 +159,7 @@ static uint32_t visible(const struct testkit *kit)
 
 /* Goal: a change is made for the etag that its maker saw, and gives the table another. Method: the right one,
  * the one before, none; both answers of a race. */
-TEST_CLAUSES("BQT-01 BQJ-17", bqt_01_a_change_is_made_for_an_etag)
+static void bqt_01_a_change_is_made_for_an_etag(void **state)
 {
     static const struct {
         const char *outcome;
@@ -169,6 +169,7 @@ TEST_CLAUSES("BQT-01 BQJ-17", bqt_01_a_change_is_made_for_an_etag)
         {"condition_not_met", PORT_FAILED_PRECONDITION, BIGQUERY_REASON_CONDITION_NOT_MET},
         {"conflict", PORT_ALREADY_EXISTS, BIGQUERY_REASON_NONE},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         char text[64];
         char etag[24] = {0};
@@ -191,8 +192,9 @@ TEST_CLAUSES("BQT-01 BQJ-17", bqt_01_a_change_is_made_for_an_etag)
 }
 
 /* Goal: so many changes in a window, of each table. Method: one more; wait; refused ones do not count. */
-TEST_CLAUSES("BQT-02", bqt_02_changes_have_a_quota)
+static void bqt_02_changes_have_a_quota(void **state)
 {
+    (void)state;
     struct testkit *kit = start("aSn", PROFILE_DOCUMENTED);
     for (uint32_t i = 0; i < 5; i++) {
         assert_int_equal(patch(kit, ANY, "aSn"), PORT_OK);
@@ -210,7 +212,7 @@ TEST_CLAUSES("BQT-02", bqt_02_changes_have_a_quota)
 }
 
 /* Goal: columns are added and relaxed, and nothing else. Method: every kind of change. */
-TEST_CLAUSES("BQT-03", bqt_03_columns_are_added_and_relaxed)
+static void bqt_03_columns_are_added_and_relaxed(void **state)
 {
     static const struct {
         const char *columns;
@@ -228,6 +230,7 @@ TEST_CLAUSES("BQT-03", bqt_03_columns_are_added_and_relaxed)
         {"aSr bBp cXn", NULL},          /* no type */
         {"aSr bBp cIn cSn", NULL},      /* twice */
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         char text[64];
         struct testkit *kit = start("aSr bBp", PROFILE_DOCUMENTED);
@@ -244,8 +247,9 @@ TEST_CLAUSES("BQT-03", bqt_03_columns_are_added_and_relaxed)
 }
 
 /* Goal: labels are kept with a table, changed alone, and change its etag. Method: patch them. */
-UNIT_TEST(bqt_01_labels_are_metadata)
+static void bqt_01_labels_are_metadata(void **state)
 {
+    (void)state;
     char text[64];
     struct testkit *kit = start("aSn", PROFILE_DOCUMENTED);
     const struct bigquery_label label = {BYTES_LITERAL("k"), BYTES_LITERAL("v")};
@@ -266,7 +270,7 @@ UNIT_TEST(bqt_01_labels_are_metadata)
 
 /* Goal: who creates a table soon after another has may hear of a rate, later ones of the table. Method: the
  * three answers, and time. */
-TEST_CLAUSES("BQJ-18", bqj_18_creations_race)
+static void bqj_18_creations_race(void **state)
 {
     static const struct {
         const char *outcome;
@@ -277,6 +281,7 @@ TEST_CLAUSES("BQJ-18", bqj_18_creations_race)
         {"rate_limit_exceeded", PORT_PERMISSION_DENIED, BIGQUERY_REASON_RATE_LIMIT_EXCEEDED},
         {"too_many_requests", PORT_RESOURCE_EXHAUSTED, BIGQUERY_REASON_NONE},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct testkit *kit = testkit_open(&bigquery_model, PROFILE_OBSERVED);
         testkit_option(kit, "table_exists", 0);
@@ -294,10 +299,11 @@ TEST_CLAUSES("BQJ-18", bqj_18_creations_race)
 
 /* Goal: the write API knows a new column after a while, and a connection only if it is opened then; an answer
  * tells of it. Method: a connection before, one between, one after. */
-TEST_CLAUSES("BQW-25", bqw_25_a_new_column_is_known_late)
+static void bqw_25_a_new_column_is_known_late(void **state)
 {
     const struct bytes old_row = BYTES_LITERAL("\x0a\x01x");
     const struct bytes new_row = BYTES_LITERAL("\x0a\x01x\x12\x01y");
+    (void)state;
     struct testkit *kit = testkit_open(&bigquery_model, PROFILE_DOCUMENTED);
     testkit_option(kit, "table_exists", 0);
     (void)testkit_pin(kit, "bigquery.schema_known", "soon");
@@ -326,9 +332,10 @@ TEST_CLAUSES("BQW-25", bqw_25_a_new_column_is_known_late)
 
 /* Goal: what is refused for a column that is not known yet may be stored. Method: the pinned outcome; a
  * column that the table lacks is never stored. */
-TEST_CLAUSES("BQW-62", bqw_62_a_refused_row_may_be_stored)
+static void bqw_62_a_refused_row_may_be_stored(void **state)
 {
     const struct bytes row = BYTES_LITERAL("\x0a\x01x\x12\x01y");
+    (void)state;
     struct testkit *kit = testkit_open(&bigquery_model, PROFILE_OBSERVED);
     testkit_option(kit, "table_exists", 0);
     (void)testkit_pin(kit, "bigquery.schema_known", "late");
@@ -349,7 +356,7 @@ TEST_CLAUSES("BQW-62", bqw_62_a_refused_row_may_be_stored)
 
 /* Goal: a value that went into another column, or into none, makes another row. Method: one row under
  * descriptors that differ; what is kept of each. */
-UNIT_TEST(bqw_24_a_row_is_kept_by_its_columns)
+static void bqw_24_a_row_is_kept_by_its_columns(void **state)
 {
     static const struct {
         const char *fields;
@@ -364,6 +371,7 @@ UNIT_TEST(bqw_24_a_row_is_kept_by_its_columns)
         {"aS7 cI9", "\x3a\x01x\x48\x05", "\x0a\x01x\x18\x05"},   /* by numbers of its own */
         {"rB4", "\x22\x01x\x22\x01y", "\x22\x01x\x22\x01y"},     /* REPEATED */
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct testkit *kit = start("aSn bBn cIn rBp", PROFILE_DOCUMENTED);
         assert_int_equal(append(kit, 1, cases[i].fields, bytes_of_text(cases[i].row)), PORT_OK);
@@ -379,9 +387,10 @@ UNIT_TEST(bqw_24_a_row_is_kept_by_its_columns)
 
 /* Goal: a REQUIRED column is in every row, until the write API knows that it is relaxed. Method: rows without
  * it, before and after. */
-UNIT_TEST(bqw_17_a_required_column_is_there)
+static void bqw_17_a_required_column_is_there(void **state)
 {
     const struct bytes row = BYTES_LITERAL("\x12\x01y");
+    (void)state;
     struct testkit *kit = testkit_open(&bigquery_model, PROFILE_DOCUMENTED);
     testkit_option(kit, "table_exists", 0);
     (void)testkit_pin(kit, "bigquery.schema_known", "soon");
@@ -399,9 +408,10 @@ UNIT_TEST(bqw_17_a_required_column_is_there)
     testkit_close(kit);
 }
 
-UNIT_TEST(a_slow_schema_change_can_end_with_the_faults)
+static void a_slow_schema_change_can_end_with_the_faults(void **state)
 {
     const struct bytes row = BYTES_LITERAL("\x0a\x01x\x12\x01y");
+    (void)state;
     for (uint64_t ends = 0; ends <= 1; ends++) {
         struct testkit *kit = testkit_open(&bigquery_model, PROFILE_DOCUMENTED);
         testkit_option(kit, "table_exists", 0);
@@ -417,8 +427,9 @@ UNIT_TEST(a_slow_schema_change_can_end_with_the_faults)
     }
 }
 
-UNIT_TEST(a_rate_limit_can_leave_a_table_missing)
+static void a_rate_limit_can_leave_a_table_missing(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&bigquery_model, PROFILE_OBSERVED);
     testkit_option(kit, "table_exists", 0);
     testkit_option(kit, "creations_limited", 1);
@@ -430,3 +441,16 @@ UNIT_TEST(a_rate_limit_can_leave_a_table_missing)
     assert_int_equal(insert(kit, "aSn"), PORT_OK);
     testkit_close(kit);
 }
+
+TEST_MAIN(schema,
+          TEST(a_slow_schema_change_can_end_with_the_faults),
+          TEST(a_rate_limit_can_leave_a_table_missing),
+          TEST_CLAUSES("BQT-01 BQJ-17", bqt_01_a_change_is_made_for_an_etag),
+          TEST(bqt_01_labels_are_metadata),
+          TEST_CLAUSES("BQT-02", bqt_02_changes_have_a_quota),
+          TEST_CLAUSES("BQT-03", bqt_03_columns_are_added_and_relaxed),
+          TEST_CLAUSES("BQJ-18", bqj_18_creations_race),
+          TEST_CLAUSES("BQW-25", bqw_25_a_new_column_is_known_late),
+          TEST_CLAUSES("BQW-62", bqw_62_a_refused_row_may_be_stored),
+          TEST(bqw_24_a_row_is_kept_by_its_columns),
+          TEST(bqw_17_a_required_column_is_there))

@@ -100,8 +100,9 @@ patch(struct testkit *kit, const char *key, const char *value, const char *etag)
 
 /* Goal: what the REST API takes is not in force. Method: it is given one at the creation and another later;
  * it tells the latter, and INFORMATION_SCHEMA none, until a statement sets one. */
-TEST_CLAUSES("BQC-06", bqc_06_only_a_statement_sets_the_staleness)
+static void bqc_06_only_a_statement_sets_the_staleness(void **state)
 {
+    (void)state;
     struct testkit *kit = begin(false);
     assert_int_equal(insert(kit, "a", TEN), PORT_OK);
     assert_bytes_equal(get(kit)->max_staleness, BYTES_LITERAL(TEN));
@@ -119,8 +120,9 @@ TEST_CLAUSES("BQC-06", bqc_06_only_a_statement_sets_the_staleness)
 }
 
 /* Goal: a statement changes the table's etag, and counts among the changes of its metadata. */
-UNIT_TEST(bqt_02_statements_are_changes_of_metadata)
+static void bqt_02_statements_are_changes_of_metadata(void **state)
 {
+    (void)state;
     struct testkit *kit = begin(true);
     for (uint32_t i = 0; i < 5; i++) {
         assert_int_equal(ask(kit, ALTER(TEN)), PORT_OK);
@@ -134,7 +136,7 @@ UNIT_TEST(bqt_02_statements_are_changes_of_metadata)
     testkit_close(kit);
 }
 
-UNIT_TEST(other_statements_are_not_understood)
+static void other_statements_are_not_understood(void **state)
 {
     static const char *const statements[] = {
         "",
@@ -151,6 +153,7 @@ UNIT_TEST(other_statements_are_not_understood)
         LOOK " ",
         "SELECT option_value FROM `p`.INFORMATION_SCHEMA.TABLE_OPTIONS",
     };
+    (void)state;
     struct testkit *kit = begin(true);
     for (size_t i = 0; i < ARRAY_COUNT(statements); i++) {
         assert_int_equal(ask(kit, statements[i]), PORT_INVALID_ARGUMENT);
@@ -165,8 +168,9 @@ UNIT_TEST(other_statements_are_not_understood)
 }
 
 /* Goal: a key is told of, and of one of the table's columns. */
-TEST_CLAUSES("BQC-07", bqc_07_a_key_is_of_the_tables_columns)
+static void bqc_07_a_key_is_of_the_tables_columns(void **state)
 {
+    (void)state;
     struct testkit *kit = begin(false);
     assert_int_equal(insert(kit, "b", ""), PORT_INVALID_ARGUMENT);
     assert_int_equal(insert(kit, "a", ""), PORT_OK);
@@ -179,8 +183,9 @@ TEST_CLAUSES("BQC-07", bqc_07_a_key_is_of_the_tables_columns)
 }
 
 /* Goal: a patch sets the labels that it names. Method: another label, and the same one again. */
-UNIT_TEST(bqt_01_labels_that_are_not_named_stay)
+static void bqt_01_labels_that_are_not_named_stay(void **state)
 {
+    (void)state;
     struct testkit *kit = begin(true);
     assert_int_equal(patch(kit, "one", "1", ""), PORT_OK);
     assert_int_equal(patch(kit, "two", "2", ""), PORT_OK);
@@ -195,8 +200,9 @@ UNIT_TEST(bqt_01_labels_that_are_not_named_stay)
 }
 
 /* Goal: the journal says what a table is set to when it is declared, and by whom it was claimed. */
-UNIT_TEST(a_declaration_is_noted_with_what_is_so)
+static void a_declaration_is_noted_with_what_is_so(void **state)
 {
+    (void)state;
     uint8_t text[128];
     struct byte_writer writer;
     struct testkit *kit = begin(false);
@@ -217,12 +223,13 @@ UNIT_TEST(a_declaration_is_noted_with_what_is_so)
 
 /* Goal: others change what a client has looked at, so often, and not once it is declared. Method: each way,
  * and the label between. */
-UNIT_TEST(bqc_06_others_change_what_was_looked_at)
+static void bqc_06_others_change_what_was_looked_at(void **state)
 {
     static const struct {
         const char *outcome;
         const char *then;
     } ways[] = {{"raised", "INTERVAL \"0-0 0 0:11:1\" YEAR TO SECOND"}, {"cleared", ZERO}};
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(ways); i++) {
         struct testkit *kit = start(true);
         testkit_option(kit, "max_staleness", MINUTES(10));
@@ -248,8 +255,9 @@ UNIT_TEST(bqc_06_others_change_what_was_looked_at)
 }
 
 /* Goal: a table that is there may have the label from the start. */
-UNIT_TEST(a_label_may_be_there_at_the_start)
+static void a_label_may_be_there_at_the_start(void **state)
 {
+    (void)state;
     struct testkit *kit = start(true);
     kit->options[OPTION_CONTRACT_VALUE].text = BYTES_LITERAL("pending_2");
     testkit_init(kit);
@@ -263,8 +271,9 @@ UNIT_TEST(a_label_may_be_there_at_the_start)
 }
 
 /* Goal: the statements of flink-connector-gcp are understood, as GoogleSQL only. */
-TEST_CLAUSES("BQJ-23", bqj_23_statements_in_microseconds_need_their_dialect)
+static void bqj_23_statements_in_microseconds_need_their_dialect(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&bigquery_model, PROFILE_DOCUMENTED);
     testkit_init(kit);
     const struct bigquery_label parameter = {BYTES_LITERAL("table_name"), BYTES_LITERAL("t")};
@@ -289,3 +298,14 @@ TEST_CLAUSES("BQJ-23", bqj_23_statements_in_microseconds_need_their_dialect)
     }
     testkit_close(kit);
 }
+
+TEST_MAIN(bigquery_statements,
+          TEST_CLAUSES("BQC-06", bqc_06_only_a_statement_sets_the_staleness),
+          TEST(bqt_02_statements_are_changes_of_metadata),
+          TEST(other_statements_are_not_understood),
+          TEST_CLAUSES("BQC-07", bqc_07_a_key_is_of_the_tables_columns),
+          TEST(bqt_01_labels_that_are_not_named_stay),
+          TEST(a_declaration_is_noted_with_what_is_so),
+          TEST(bqc_06_others_change_what_was_looked_at),
+          TEST(a_label_may_be_there_at_the_start),
+          TEST_CLAUSES("BQJ-23", bqj_23_statements_in_microseconds_need_their_dialect))

@@ -90,8 +90,9 @@ static void assert_reads(struct testkit *kit,
     assert_string_equal((const char *)text, expected);
 }
 
-TEST_CLAUSES("BT-01 BT-03 BT-04 BT-05 BT-10 BT-25 BT-26", a_row_changes_atomically_and_in_order)
+static void a_row_changes_atomically_and_in_order(void **state)
 {
+    (void)state;
     static const uint8_t long_key[4097] = {0};
     struct testkit *kit = start();
     OK(WRITE("r",
@@ -126,8 +127,9 @@ TEST_CLAUSES("BT-01 BT-03 BT-04 BT-05 BT-10 BT-25 BT-26", a_row_changes_atomical
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BT-02 BT-06 BT-07 BT-08 BT-09 BT-31 BT-36", each_entry_has_its_own_result)
+static void each_entry_has_its_own_result(void **state)
 {
+    (void)state;
     static const struct {
         const char *site;
         const char *outcome;
@@ -189,8 +191,9 @@ static struct testkit *start_with_rows(void)
     return kit;
 }
 
-TEST_CLAUSES("BT-11", reads_select_rows_in_key_order)
+static void reads_select_rows_in_key_order(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with_rows();
     const struct bytes keys[] = {B("c"), B("a"), B("a")};
     const struct bigtable_row_range after_a = {HAS(start_key_open, B("a"))};
@@ -208,8 +211,9 @@ TEST_CLAUSES("BT-11", reads_select_rows_in_key_order)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BT-12", filters_select_and_transform_cells)
+static void filters_select_and_transform_cells(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with_rows();
     const struct bigtable_row_filter *data = FILTER(family_name_regex_filter, B("data"));
     const struct bigtable_row_filter *x = FILTER(column_qualifier_regex_filter, B("x"));
@@ -251,8 +255,9 @@ static bool guarded_add(struct testkit *kit, const char *profile)
     return ((const struct bigtable_check_and_mutate_row_response *)kit->payload)->predicate_matched;
 }
 
-TEST_CLAUSES("BT-13 BT-29", a_marker_stays_and_a_hot_row_queues)
+static void a_marker_stays_and_a_hot_row_queues(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with("hot_row_rate", 2000);
     assert_false(guarded_add(kit, ""));
     testkit_run_for(kit, DAYS(365));
@@ -267,8 +272,9 @@ TEST_CLAUSES("BT-13 BT-29", a_marker_stays_and_a_hot_row_queues)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BT-14", rules_modify_the_latest_cell)
+static void rules_modify_the_latest_cell(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     const struct bigtable_rule append = {B("data"), B("c"), HAS(append_value, B("+"))};
     const struct bigtable_rule count = {B("meta"), B("c"), HAS(increment_amount, -2)};
@@ -284,8 +290,9 @@ TEST_CLAUSES("BT-14", rules_modify_the_latest_cell)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BT-18 BT-19", only_a_sum_changes_when_repeated)
+static void only_a_sum_changes_when_repeated(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     for (int i = 0; i < 2; i++) {
         OK(WRITE("r", ADD("max", -7), ADD("max", 3), ADD("min", -7), ADD("min", 3)));
@@ -310,8 +317,9 @@ TEST_CLAUSES("BT-18 BT-19", only_a_sum_changes_when_repeated)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BT-20", a_token_protects_for_fifteen_minutes)
+static void a_token_protects_for_fifteen_minutes(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     struct bigtable_idempotency token = {.token = B("12345678")};
     const struct bigtable_mutate_row_request request = {
@@ -327,8 +335,9 @@ TEST_CLAUSES("BT-20", a_token_protects_for_fifteen_minutes)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BT-15 BT-22 BT-23", clusters_lag_and_then_agree)
+static void clusters_lag_and_then_agree(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with("replication_lag", SECONDS(5));
     const struct bytes instance = B("projects/p/instances/i");
     OK(CALL(
@@ -357,8 +366,9 @@ TEST_CLAUSES("BT-15 BT-22 BT-23", clusters_lag_and_then_agree)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BT-24", expired_cells_stay_readable_for_a_week)
+static void expired_cells_stay_readable_for_a_week(void **state)
 {
+    (void)state;
     const struct bigtable_gc_rules both = {
         LIST(NEW(gc_rule, HAS(max_num_versions, 1)),
              NEW(gc_rule, .max_age = &(struct proto_duration){.seconds = 86400}))};
@@ -380,8 +390,9 @@ TEST_CLAUSES("BT-24", expired_cells_stay_readable_for_a_week)
     }
 }
 
-TEST_CLAUSES("BT-32 BT-37", admin_calls_apply_whole_or_not_at_all)
+static void admin_calls_apply_whole_or_not_at_all(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with_rows();
     const struct bytes instance = B("projects/p/instances/i");
     const struct bigtable_modification drop = {B("data"), HAS(drop, true)};
@@ -409,8 +420,9 @@ TEST_CLAUSES("BT-32 BT-37", admin_calls_apply_whole_or_not_at_all)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BT-35", tables_are_listed_in_pages_and_rows_dropped_by_prefix)
+static void tables_are_listed_in_pages_and_rows_dropped_by_prefix(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with_rows();
     const struct bytes instance = B("projects/p/instances/i");
     OK(CALL(create_table, instance, B("s"), NULL));
@@ -439,8 +451,9 @@ static record_id last_byte_of(void *context, struct bytes value, uint64_t digest
     return value.size == 0 ? 0 : value.data[value.size - 1];
 }
 
-UNIT_TEST(admin_calls_and_version_limits_journal_what_they_destroy)
+static void admin_calls_and_version_limits_journal_what_they_destroy(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with_rows();
     OK(CALL(modify_column_families, TABLE, LIST(NEW(modification, B("meta"), HAS(drop, true)))));
     assert_int_equal(testkit_count(kit, WORLD_OVERWRITTEN, TESTKIT_ANY_CODE), 1);
@@ -460,8 +473,9 @@ UNIT_TEST(admin_calls_and_version_limits_journal_what_they_destroy)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BT-33", a_missing_family_fails_every_entry_but_not_the_call)
+static void a_missing_family_fails_every_entry_but_not_the_call(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     OK(CALL(mutate_rows,
             TABLE,
@@ -478,8 +492,9 @@ TEST_CLAUSES("BT-33", a_missing_family_fails_every_entry_but_not_the_call)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("BT-34", a_delete_needs_a_range_of_whole_milliseconds)
+static void a_delete_needs_a_range_of_whole_milliseconds(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&bigtable_model, PROFILE_DOCUMENTED);
     kit->options[BT_OPTION_FAMILIES].text = B("cf1 cf2");
     testkit_init(kit);
@@ -493,8 +508,28 @@ TEST_CLAUSES("BT-34", a_delete_needs_a_range_of_whole_milliseconds)
     testkit_close(kit);
 }
 
-UNIT_TEST(tables_are_consistent)
+static void tables_are_consistent(void **state)
 {
+    (void)state;
     testkit_check_tables(&bigtable_model, 0x1200, 0x12ff);
     testkit_check_profiles(&bigtable_model);
 }
+
+TEST_MAIN(bigtable_model,
+          TEST_CLAUSES("BT-01 BT-03 BT-04 BT-05 BT-10 BT-25 BT-26",
+                       a_row_changes_atomically_and_in_order),
+          TEST_CLAUSES("BT-02 BT-06 BT-07 BT-08 BT-09 BT-31 BT-36", each_entry_has_its_own_result),
+          TEST_CLAUSES("BT-11", reads_select_rows_in_key_order),
+          TEST_CLAUSES("BT-12", filters_select_and_transform_cells),
+          TEST_CLAUSES("BT-13 BT-29", a_marker_stays_and_a_hot_row_queues),
+          TEST_CLAUSES("BT-14", rules_modify_the_latest_cell),
+          TEST_CLAUSES("BT-18 BT-19", only_a_sum_changes_when_repeated),
+          TEST_CLAUSES("BT-20", a_token_protects_for_fifteen_minutes),
+          TEST_CLAUSES("BT-15 BT-22 BT-23", clusters_lag_and_then_agree),
+          TEST_CLAUSES("BT-24", expired_cells_stay_readable_for_a_week),
+          TEST_CLAUSES("BT-32 BT-37", admin_calls_apply_whole_or_not_at_all),
+          TEST_CLAUSES("BT-35", tables_are_listed_in_pages_and_rows_dropped_by_prefix),
+          TEST(admin_calls_and_version_limits_journal_what_they_destroy),
+          TEST_CLAUSES("BT-33", a_missing_family_fails_every_entry_but_not_the_call),
+          TEST_CLAUSES("BT-34", a_delete_needs_a_range_of_whole_milliseconds),
+          TEST(tables_are_consistent))

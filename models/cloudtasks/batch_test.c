@@ -37,10 +37,11 @@ static const struct cloudtasks_batch_create_tasks_response *answer(const struct 
 
 /* Goal: each request of a batch is made or refused by itself, and the answer says which. Method: a
  * known name, a malformed task and good ones. */
-TEST_CLAUSES("CT-25", ct_25_a_batch_is_done_one_by_one)
+static void ct_25_a_batch_is_done_one_by_one(void **state)
 {
     struct testkit *kit = start();
     struct batch_request batch = {0};
+    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     add(&batch, TASK_B);
     add(&batch, TASK_A);
@@ -67,10 +68,11 @@ TEST_CLAUSES("CT-25", ct_25_a_batch_is_done_one_by_one)
 }
 
 /* Goal: a batch has 1 to 100 requests of one queue, which must exist. Method: each limit. */
-TEST_CLAUSES("CT-25", ct_25_a_batch_has_a_hundred_requests_of_one_queue)
+static void ct_25_a_batch_has_a_hundred_requests_of_one_queue(void **state)
 {
     static struct batch_request batch;
     struct testkit *kit = start();
+    (void)state;
     batch.all.parent = BYTES_LITERAL(QUEUE);
     assert_int_equal(send(kit, &batch), PORT_INVALID_ARGUMENT);
     for (uint32_t i = 0; i < CLOUDTASKS_BATCH_MAX; i++) {
@@ -96,10 +98,11 @@ TEST_CLAUSES("CT-25", ct_25_a_batch_has_a_hundred_requests_of_one_queue)
 }
 
 /* Goal: a batch is not atomic. Method: pin it; the part that failed can be sent again. */
-TEST_CLAUSES("CT-25", ct_25_a_batch_may_be_done_in_part)
+static void ct_25_a_batch_may_be_done_in_part(void **state)
 {
     struct testkit *kit = start_pinned("cloudtasks.batch", "in_part");
     struct batch_request batch = {0};
+    (void)state;
     add(&batch, TASK_A);
     add(&batch, TASK_B);
     assert_int_equal(send(kit, &batch), PORT_OK);
@@ -115,10 +118,11 @@ TEST_CLAUSES("CT-25", ct_25_a_batch_may_be_done_in_part)
 
 /* Goal: X-13, a repeated request id gives the earlier answer and has no effect. Method: unnamed
  * tasks, sent thrice, the third time after a day. */
-TEST_CLAUSES("CT-25", ct_25_a_request_id_is_done_once)
+static void ct_25_a_request_id_is_done_once(void **state)
 {
     struct testkit *kit = start();
     struct batch_request batch = {0};
+    (void)state;
     add(&batch, "");
     add(&batch, TASK_A);
     batch.all.request_id = BYTES_LITERAL(REQUEST_ID);
@@ -138,8 +142,9 @@ TEST_CLAUSES("CT-25", ct_25_a_request_id_is_done_once)
 
 /* Goal: as observed, one known name refuses the whole batch while the rest is made. Method: pin it
  * under every profile. */
-TEST_CLAUSES("T16", t16_one_known_name_may_refuse_all_and_make_the_rest)
+static void t16_one_known_name_may_refuse_all_and_make_the_rest(void **state)
 {
+    (void)state;
     for (uint32_t profile = 0; profile < PROFILE_COUNT; profile++) {
         struct testkit *kit = open_kit((enum profile)profile);
         struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.batch_answer", "already_exists");
@@ -160,3 +165,10 @@ TEST_CLAUSES("T16", t16_one_known_name_may_refuse_all_and_make_the_rest)
         testkit_close(kit);
     }
 }
+
+TEST_MAIN(cloudtasks_batch,
+          TEST_CLAUSES("CT-25", ct_25_a_batch_is_done_one_by_one),
+          TEST_CLAUSES("CT-25", ct_25_a_batch_has_a_hundred_requests_of_one_queue),
+          TEST_CLAUSES("CT-25", ct_25_a_batch_may_be_done_in_part),
+          TEST_CLAUSES("CT-25", ct_25_a_request_id_is_done_once),
+          TEST_CLAUSES("T16", t16_one_known_name_may_refuse_all_and_make_the_rest))

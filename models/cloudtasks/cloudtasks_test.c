@@ -31,9 +31,10 @@ static const struct fate *create_fate(enum fate_action action, enum port_code co
 
 /* Goal: after an ambiguous answer a named task is found again, an unnamed one doubles. Method: the
  * menu has the ambiguous fates; the retry of an effect that landed. */
-TEST_CLAUSES("CT-23 T13", ct_23_an_ambiguous_create_may_have_happened)
+static void ct_23_an_ambiguous_create_may_have_happened(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     clause_check_fate(&cloudtasks_model,
                       &cloudtasks_create_task_method,
                       "ambiguous_unavailable",
@@ -58,8 +59,9 @@ TEST_CLAUSES("CT-23 T13", ct_23_an_ambiguous_create_may_have_happened)
 
 /* Goal: quota and permission refusals have no effect. Method: they are in the menu as refusals
  * only. */
-TEST_CLAUSES("CT-26 T10", ct_26_t10_refusals_have_no_effect)
+static void ct_26_t10_refusals_have_no_effect(void **state)
 {
+    (void)state;
     clause_check_fate(&cloudtasks_model,
                       &cloudtasks_create_task_method,
                       "refused_exhausted",
@@ -78,12 +80,13 @@ TEST_CLAUSES("CT-26 T10", ct_26_t10_refusals_have_no_effect)
 /* Goal: X-01 and X-05, an answer after an effect carries OK or one of the ambiguous codes, a
  * definite one for the adversary only; X-03 and X-04, both of the usual ones occur with and without effect; X-16, a
  * cancelled call may complete. Method: walk all menus. */
-UNIT_TEST(x_05_only_ambiguous_codes_come_after_an_effect)
+static void x_05_only_ambiguous_codes_come_after_an_effect(void **state)
 {
     const uint32_t ambiguous =
         PORT_CODE_BIT(PORT_UNAVAILABLE) | PORT_CODE_BIT(PORT_DEADLINE_EXCEEDED) |
         PORT_CODE_BIT(PORT_CANCELLED) | PORT_CODE_BIT(PORT_UNKNOWN) | PORT_CODE_BIT(PORT_INTERNAL);
     uint32_t seen = 0;
+    (void)state;
     for (size_t i = 0; i < cloudtasks_model.fate_count; i++) {
         const struct fate_menu *menu = &cloudtasks_model.fates[i];
         for (uint32_t j = 0; j < menu->site->outcome_count; j++) {
@@ -105,7 +108,7 @@ UNIT_TEST(x_05_only_ambiguous_codes_come_after_an_effect)
 
 /* Goal: an entry's record is recognised by content. Method: bodies, or URLs where there is no
  * body. */
-UNIT_TEST(content_is_the_body_or_the_url)
+static void content_is_the_body_or_the_url(void **state)
 {
     struct testkit *kit = start();
     struct cloudtasks_http_request http = http_default;
@@ -113,6 +116,7 @@ UNIT_TEST(content_is_the_body_or_the_url)
     const struct cloudtasks_task app_task = {.app_engine_http_request = &app};
     const struct cloudtasks_app_engine_http_request bare = {.http_method = CLOUDTASKS_GET};
     const struct cloudtasks_task bare_task = {.app_engine_http_request = &bare};
+    (void)state;
     assert_int_equal(create_http(kit, &http), PORT_OK);
     assert_true(testkit_last(kit, WORLD_CREATED)->value == digest_bytes(http.body));
     http.body = (struct bytes){NULL, 0};
@@ -128,12 +132,13 @@ UNIT_TEST(content_is_the_body_or_the_url)
 }
 
 /* Goal: the identity of a create is its name, of all else nothing. Method: ask. */
-UNIT_TEST(identity_is_the_task_name)
+static void identity_is_the_task_name(void **state)
 {
     const struct cloudtasks_task named = {.name = BYTES_LITERAL(TASK_A)};
     const struct cloudtasks_task unnamed = {.http_request = &http_default};
     struct cloudtasks_create_task_request request = {.task = &named};
     const struct cloudtasks_get_task_request other = {.name = BYTES_LITERAL(TASK_A)};
+    (void)state;
     assert_true(cloudtasks_model.identity(&cloudtasks_create_task_method, &request) ==
                 digest_bytes(BYTES_LITERAL(TASK_A)));
     request.task = &unnamed;
@@ -145,10 +150,11 @@ UNIT_TEST(identity_is_the_task_name)
 
 /* Goal: many names, many queues: tables grow and nothing gets lost. Method: a thousand tasks in
  * three queues, all named, all asked for again. */
-UNIT_TEST(tables_grow)
+static void tables_grow(void **state)
 {
     static const char *const queues[] = {QUEUE, LOCATION "/queues/r", LOCATION "/queues/s"};
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     kit->options[OPTION_QUEUE].text =
         BYTES_LITERAL(" " QUEUE "  " LOCATION "/queues/r not_a_queue " LOCATION "/queues/s " QUEUE);
     testkit_option(kit, "dispatch", 0);
@@ -181,10 +187,11 @@ UNIT_TEST(tables_grow)
 
 /* Goal: equal histories have equal digests, and each step changes it. Method: two models, one step
  * ahead of the other. */
-UNIT_TEST(digest_covers_each_step)
+static void digest_covers_each_step(void **state)
 {
     struct testkit *a = start();
     struct testkit *b = start();
+    (void)state;
     for (uint32_t i = 0; i < 5; i++) {
         assert_true(cloudtasks_model.digest(a->state) == cloudtasks_model.digest(b->state));
         assert_int_equal(create(a, ""), PORT_OK);
@@ -198,14 +205,27 @@ UNIT_TEST(digest_covers_each_step)
     testkit_close(b);
 }
 
-UNIT_TEST(tables_are_consistent)
+static void tables_are_consistent(void **state)
 {
+    (void)state;
     testkit_check_tables(&cloudtasks_model, 0x1000, 0x10ff);
 }
 
 /* Goal: what was observed or is open is offered by its profile, and by no narrower one. Method: ask
  * for every outcome under every profile. */
-UNIT_TEST(outcomes_keep_to_their_profiles)
+static void outcomes_keep_to_their_profiles(void **state)
 {
+    (void)state;
     testkit_check_profiles(&cloudtasks_model);
 }
+
+TEST_MAIN(cloudtasks,
+          TEST_CLAUSES("CT-23 T13", ct_23_an_ambiguous_create_may_have_happened),
+          TEST_CLAUSES("CT-26 T10", ct_26_t10_refusals_have_no_effect),
+          TEST(x_05_only_ambiguous_codes_come_after_an_effect),
+          TEST(tables_are_consistent),
+          TEST(outcomes_keep_to_their_profiles),
+          TEST(content_is_the_body_or_the_url),
+          TEST(identity_is_the_task_name),
+          TEST(tables_grow),
+          TEST(digest_covers_each_step))

@@ -6,9 +6,10 @@
 
 /* Goal: a task that is never dispatched is deleted at its age, and only then. Method: a paused
  * queue with tasks of two ages. */
-TEST_CLAUSES("CT-07", ct_07_a_task_is_deleted_at_its_ttl)
+static void ct_07_a_task_is_deleted_at_its_ttl(void **state)
 {
     struct testkit *kit = start_with("task_ttl", DAYS(10));
+    (void)state;
     assert_int_equal(pause_queue(kit), PORT_OK);
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     testkit_run_for(kit, DAYS(1));
@@ -30,7 +31,7 @@ TEST_CLAUSES("CT-07", ct_07_a_task_is_deleted_at_its_ttl)
 
 /* Goal: a task that is scheduled beyond its age is deleted first. Method: twenty days ahead, ten
  * days of age. */
-TEST_CLAUSES("CT-07", ct_07_a_task_scheduled_beyond_its_ttl_never_runs)
+static void ct_07_a_task_scheduled_beyond_its_ttl_never_runs(void **state)
 {
     struct testkit *kit = start_with("task_ttl", DAYS(10));
     const struct cloudtasks_timestamp when = {(int64_t)((CLOCK_BASE + DAYS(20)) / NANOS_PER_S), 0};
@@ -39,6 +40,7 @@ TEST_CLAUSES("CT-07", ct_07_a_task_scheduled_beyond_its_ttl_never_runs)
         .http_request = &http_default,
         .schedule_time = &when,
     };
+    (void)state;
     assert_int_equal(create_task(kit, &task), PORT_OK);
     testkit_run_until(kit, DAYS(10) - 1);
     assert_int_equal(get(kit, TASK_A), PORT_OK);
@@ -52,9 +54,10 @@ TEST_CLAUSES("CT-07", ct_07_a_task_scheduled_beyond_its_ttl_never_runs)
 
 /* Goal: a paused queue takes tasks and dispatches none until it is resumed. Method: pause by
  * call and by option. */
-TEST_CLAUSES("CT-10", ct_10_a_paused_queue_takes_tasks_and_holds_them)
+static void ct_10_a_paused_queue_takes_tasks_and_holds_them(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     assert_int_equal(pause_queue(kit), PORT_OK);
     assert_int_equal(queue_answer(kit)->state, CLOUDTASKS_QUEUE_PAUSED);
@@ -79,9 +82,10 @@ TEST_CLAUSES("CT-10", ct_10_a_paused_queue_takes_tasks_and_holds_them)
 }
 
 /* Goal: every task is dispatched, calmly once and soon. Method: some tasks, one second. */
-TEST_CLAUSES("CT-12", ct_12_every_task_is_dispatched)
+static void ct_12_every_task_is_dispatched(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     for (uint32_t i = 0; i < 100; i++) {
         assert_int_equal(create(kit, ""), PORT_OK);
     }
@@ -96,9 +100,10 @@ TEST_CLAUSES("CT-12", ct_12_every_task_is_dispatched)
 
 /* Goal: a second dispatch after the first was done is allowed, and makes no second task. Method:
  * pin it; both show the handler the same task. */
-TEST_CLAUSES("CT-12", ct_12_a_task_may_be_dispatched_twice)
+static void ct_12_a_task_may_be_dispatched_twice(void **state)
 {
     struct testkit *kit = start_pinned("cloudtasks.dispatch", "twice");
+    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     testkit_run_for(kit, MS(50));
     assert_int_equal(handled(kit), 1);
@@ -115,10 +120,11 @@ TEST_CLAUSES("CT-12", ct_12_a_task_may_be_dispatched_twice)
 }
 
 /* Goal: there is no order. Method: a late task is overtaken by a later one. */
-TEST_CLAUSES("CT-12", ct_12_a_later_task_may_come_first)
+static void ct_12_a_later_task_may_come_first(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.dispatch", "late");
+    (void)state;
     testkit_init(kit);
     assert_int_equal(create_body(kit, TASK_A, "a"), PORT_OK);
     testkit_run_for(kit, SECONDS(1));
@@ -136,7 +142,7 @@ TEST_CLAUSES("CT-12", ct_12_a_later_task_may_come_first)
 
 /* Goal: T12, the handler can see a task more than once, but not without bound. Method: every
  * outcome of the site; count what the handler saw and that the task ends. */
-TEST_CLAUSES("T12 CT-12", t12_a_handler_sees_a_task_once_or_twice)
+static void t12_a_handler_sees_a_task_once_or_twice(void **state)
 {
     static const struct {
         const char *outcome;
@@ -152,6 +158,7 @@ TEST_CLAUSES("T12 CT-12", t12_a_handler_sees_a_task_once_or_twice)
         {"fails_thrice_then_ok", 1},
         {"throttled", 1},
     };
+    (void)state;
     /* What is left is a handler that never succeeds. */
     assert_int_equal(ARRAY_COUNT(cases) + 1, cloudtasks_model_sites[SITE_DISPATCH].outcome_count);
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -167,9 +174,10 @@ TEST_CLAUSES("T12 CT-12", t12_a_handler_sees_a_task_once_or_twice)
 
 /* Goal: only a 2xx that the service heard removes a task. Method: a failing handler and a lost
  * answer; the name stays taken until the second attempt is done. */
-TEST_CLAUSES("CT-13", ct_13_only_a_success_removes_the_task)
+static void ct_13_only_a_success_removes_the_task(void **state)
 {
     static const char *const outcomes[] = {"fails_then_ok", "answer_lost"};
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(outcomes); i++) {
         struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
         testkit_option(kit, "retry_backoff", SECONDS(10));
@@ -194,9 +202,10 @@ TEST_CLAUSES("CT-13", ct_13_only_a_success_removes_the_task)
 
 /* Goal: an attempt that overruns is repeated although the handler did its work. Method: pin it; the
  * second run comes after the deadline, the task lives until then. */
-TEST_CLAUSES("CT-14", ct_14_an_attempt_that_overruns_is_repeated)
+static void ct_14_an_attempt_that_overruns_is_repeated(void **state)
 {
     struct testkit *kit = start_pinned("cloudtasks.dispatch", "overlaps");
+    (void)state;
     assert_int_equal(create_deadline(kit, 60, 0, false), PORT_OK);
     testkit_run_until(kit, SECONDS(59));
     assert_int_equal(handled(kit), 1);
@@ -208,9 +217,10 @@ TEST_CLAUSES("CT-14", ct_14_an_attempt_that_overruns_is_repeated)
 }
 
 /* Goal: RunTask dispatches although the queue is paused, or the task is running. Method: both. */
-TEST_CLAUSES("CT-16", ct_16_run_task_dispatches_at_once)
+static void ct_16_run_task_dispatches_at_once(void **state)
 {
     struct testkit *kit = start_with("handler_latency", SECONDS(2));
+    (void)state;
     assert_int_equal(pause_queue(kit), PORT_OK);
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     testkit_run_for(kit, SECONDS(1));
@@ -227,9 +237,10 @@ TEST_CLAUSES("CT-16", ct_16_run_task_dispatches_at_once)
 }
 
 /* Goal: NOT_FOUND does not mean never created. Method: GetTask before, during and after a life. */
-TEST_CLAUSES("CT-17", ct_17_a_task_that_is_done_is_not_found)
+static void ct_17_a_task_that_is_done_is_not_found(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     assert_int_equal(get(kit, TASK_A), PORT_NOT_FOUND);
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     assert_int_equal(get(kit, TASK_A), PORT_OK);
@@ -242,9 +253,10 @@ TEST_CLAUSES("CT-17", ct_17_a_task_that_is_done_is_not_found)
 
 /* Goal: a scheduled or running task can be deleted, a done one not; the name stays remembered.
  * Method: all three. */
-TEST_CLAUSES("CT-19", ct_19_delete_takes_what_is_not_done)
+static void ct_19_delete_takes_what_is_not_done(void **state)
 {
     struct testkit *kit = start_with("handler_latency", SECONDS(5));
+    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     assert_int_equal(delete_task(kit, TASK_A), PORT_OK);
     assert_int_equal(delete_task(kit, TASK_A), PORT_NOT_FOUND);
@@ -267,11 +279,12 @@ TEST_CLAUSES("CT-19", ct_19_delete_takes_what_is_not_done)
 
 /* Goal: a second dispatch of a task is called off by the next task of its name. Method: let both
  * fall on one instant, the creation first. */
-TEST_CLAUSES("CT-12", ct_12_a_new_task_of_the_name_ends_old_dispatches)
+static void ct_12_a_new_task_of_the_name_ends_old_dispatches(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.dispatch", "twice");
     const nanos gone = MS(5);
+    (void)state;
     testkit_option(kit, "retry_backoff", HOURS(1));
     testkit_option(kit, "tombstone_reading", 1 + TOMBSTONE_ABOUT_ONE_HOUR);
     testkit_init(kit);
@@ -308,11 +321,12 @@ static void dispatch_times(struct testkit *kit, nanos times[], uint32_t count)
 
 /* Goal: attempts are spaced by doubling, then evenly growing, then longest backoffs. Method: the
  * example of the documents: 10 s, at most 300 s, 3 doublings. */
-TEST_CLAUSES("CT-15", ct_15_attempts_are_spaced_by_the_retry_config)
+static void ct_15_attempts_are_spaced_by_the_retry_config(void **state)
 {
     static const nanos spaces[] = {10, 20, 40, 80, 160, 240, 300, 300};
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     nanos times[ARRAY_COUNT(spaces) + 1];
+    (void)state;
     testkit_option(kit, "handler_fails", 1);
     testkit_option(kit, "retry_backoff", SECONDS(10));
     testkit_option(kit, "retry_backoff_max", SECONDS(300));
@@ -331,7 +345,7 @@ TEST_CLAUSES("CT-15", ct_15_attempts_are_spaced_by_the_retry_config)
 
 /* Goal: a task whose attempts are used up is deleted, where a time is set not before that is over,
  * too; its name stays remembered. Method: three attempts, with and without a time; by time alone. */
-TEST_CLAUSES("CT-15", ct_15_a_task_without_attempts_left_is_deleted)
+static void ct_15_a_task_without_attempts_left_is_deleted(void **state)
 {
     static const struct {
         uint64_t attempts_max;
@@ -345,6 +359,7 @@ TEST_CLAUSES("CT-15", ct_15_a_task_without_attempts_left_is_deleted)
         {3, SECONDS(35), 0, SECONDS(40)},
         {0, SECONDS(35), 0, SECONDS(40)},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
         testkit_option(kit, "handler_fails", 1);
@@ -369,8 +384,9 @@ TEST_CLAUSES("CT-15", ct_15_a_task_without_attempts_left_is_deleted)
 }
 
 /* Goal: a handler that fails for good is there only where an option offers it. Method: the mask. */
-TEST_CLAUSES("CT-15", ct_15_endless_failure_is_offered_by_an_option)
+static void ct_15_endless_failure_is_offered_by_an_option(void **state)
 {
+    (void)state;
     for (uint64_t offered = 0; offered < 2; offered++) {
         struct testkit *kit = open_kit(PROFILE_ADVERSARY);
         struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.dispatch", "fails_always");
@@ -386,10 +402,11 @@ TEST_CLAUSES("CT-15", ct_15_endless_failure_is_offered_by_an_option)
 
 /* Goal: 429 or 503 of a handler slows its whole queue down. Method: one task is throttled, another
  * waits with it. */
-TEST_CLAUSES("CT-13", ct_13_a_handler_can_slow_its_queue_down)
+static void ct_13_a_handler_can_slow_its_queue_down(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.dispatch", "throttled");
+    (void)state;
     testkit_init(kit);
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     testkit_run_for(kit, SECONDS(1));
@@ -405,9 +422,10 @@ TEST_CLAUSES("CT-13", ct_13_a_handler_can_slow_its_queue_down)
 
 /* Goal: RunTask makes no plan of its own: a task that failed is run and done. Method: force it in
  * the middle of its backoff, in a paused queue. */
-TEST_CLAUSES("CT-16", ct_16_run_task_ends_a_backoff)
+static void ct_16_run_task_ends_a_backoff(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "retry_backoff", MINUTES(10));
     (void)testkit_pin(kit, "cloudtasks.dispatch", "fails_then_ok");
     testkit_init(kit);
@@ -433,9 +451,10 @@ static enum port_code get_whole(struct testkit *kit, const char *name)
 }
 
 /* Goal: bodies need the FULL view and a permission. Method: both views, with and without. */
-UNIT_TEST(ct_17_bodies_need_the_full_view_and_a_permission)
+static void ct_17_bodies_need_the_full_view_and_a_permission(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     assert_int_equal(get_whole(kit, TASK_A), PORT_PERMISSION_DENIED);
     assert_int_equal(get(kit, TASK_A), PORT_OK);
@@ -452,8 +471,9 @@ UNIT_TEST(ct_17_bodies_need_the_full_view_and_a_permission)
 
 /* Goal: an attempt that is on its way when its task is deleted may still arrive, for the adversary
  * only. Method: delete a running task; a task that is not due yet is not on its way. */
-TEST_CLAUSES("CT-19", ct_19_an_attempt_may_arrive_after_the_deletion)
+static void ct_19_an_attempt_may_arrive_after_the_deletion(void **state)
 {
+    (void)state;
     for (uint32_t profile = 0; profile < PROFILE_COUNT; profile++) {
         struct testkit *kit = open_kit((enum profile)profile);
         struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.delete", "still_arrives");
@@ -493,7 +513,7 @@ static uint32_t ledgered(const struct testkit *kit)
 
 /* Goal: a handler that knows what it did has its effect once per name or record, however often it
  * runs. Method: every kind of handler; each task is dispatched twice; two names with one record. */
-TEST_CLAUSES("T12", t12_a_handler_with_a_ledger_has_its_effect_once)
+static void t12_a_handler_with_a_ledger_has_its_effect_once(void **state)
 {
     static const struct {
         enum cloudtasks_handler handler;
@@ -508,6 +528,7 @@ TEST_CLAUSES("T12", t12_a_handler_with_a_ledger_has_its_effect_once)
         {HANDLER_LEDGER, LEDGER_KEY_RECORD, false, 3},
     };
     static uint8_t letters[300];
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
         const struct cloudtasks_http_request http = {
@@ -531,9 +552,10 @@ TEST_CLAUSES("T12", t12_a_handler_with_a_ledger_has_its_effect_once)
 
 /* Goal: the ledger outlives the task, so that a second task of the name has no effect. Method: the
  * name's release, and again. */
-TEST_CLAUSES("T12", t12_a_ledger_outlives_the_tasks_of_a_name)
+static void t12_a_ledger_outlives_the_tasks_of_a_name(void **state)
 {
     struct testkit *kit = start_with("handler", HANDLER_LEDGER);
+    (void)state;
     const nanos gone = create_and_execute(kit, TASK_A);
     testkit_run_until(kit, gone + HOURS(25));
     (void)create_and_execute(kit, TASK_A);
@@ -542,3 +564,27 @@ TEST_CLAUSES("T12", t12_a_ledger_outlives_the_tasks_of_a_name)
     assert_int_equal(ledgered(kit), 1);
     testkit_close(kit);
 }
+
+TEST_MAIN(cloudtasks_handler,
+          TEST_CLAUSES("CT-07", ct_07_a_task_is_deleted_at_its_ttl),
+          TEST_CLAUSES("CT-07", ct_07_a_task_scheduled_beyond_its_ttl_never_runs),
+          TEST_CLAUSES("CT-10", ct_10_a_paused_queue_takes_tasks_and_holds_them),
+          TEST_CLAUSES("CT-12", ct_12_every_task_is_dispatched),
+          TEST_CLAUSES("CT-12", ct_12_a_task_may_be_dispatched_twice),
+          TEST_CLAUSES("CT-12", ct_12_a_later_task_may_come_first),
+          TEST_CLAUSES("CT-12", ct_12_a_new_task_of_the_name_ends_old_dispatches),
+          TEST_CLAUSES("T12 CT-12", t12_a_handler_sees_a_task_once_or_twice),
+          TEST_CLAUSES("CT-13", ct_13_only_a_success_removes_the_task),
+          TEST_CLAUSES("CT-14", ct_14_an_attempt_that_overruns_is_repeated),
+          TEST_CLAUSES("CT-16", ct_16_run_task_dispatches_at_once),
+          TEST_CLAUSES("CT-17", ct_17_a_task_that_is_done_is_not_found),
+          TEST_CLAUSES("CT-19", ct_19_delete_takes_what_is_not_done),
+          TEST_CLAUSES("CT-13", ct_13_a_handler_can_slow_its_queue_down),
+          TEST_CLAUSES("CT-15", ct_15_attempts_are_spaced_by_the_retry_config),
+          TEST_CLAUSES("CT-15", ct_15_a_task_without_attempts_left_is_deleted),
+          TEST_CLAUSES("CT-15", ct_15_endless_failure_is_offered_by_an_option),
+          TEST_CLAUSES("CT-16", ct_16_run_task_ends_a_backoff),
+          TEST(ct_17_bodies_need_the_full_view_and_a_permission),
+          TEST_CLAUSES("CT-19", ct_19_an_attempt_may_arrive_after_the_deletion),
+          TEST_CLAUSES("T12", t12_a_handler_with_a_ledger_has_its_effect_once),
+          TEST_CLAUSES("T12", t12_a_ledger_outlives_the_tasks_of_a_name))

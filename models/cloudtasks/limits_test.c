@@ -19,7 +19,7 @@ static struct bytes long_name(size_t id_size)
 }
 
 /* Goal: only well-formed ids in the queue itself are taken. Method: good and bad names. */
-TEST_CLAUSES("CT-02", ct_02_a_task_id_has_500_of_few_characters)
+static void ct_02_a_task_id_has_500_of_few_characters(void **state)
 {
     static const char *const bad[] = {
         "a",
@@ -32,6 +32,7 @@ TEST_CLAUSES("CT-02", ct_02_a_task_id_has_500_of_few_characters)
         QUEUE "x/tasks/a",
     };
     struct testkit *kit = start();
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(bad); i++) {
         assert_int_equal(create(kit, bad[i]), PORT_INVALID_ARGUMENT);
     }
@@ -55,11 +56,12 @@ static enum port_code create_in(struct testkit *kit, const char *parent)
 }
 
 /* Goal: a parent that no queue can have is wrong, not missing. Method: malformed parents. */
-TEST_CLAUSES("CT-02", ct_02_a_queue_id_has_100_characters)
+static void ct_02_a_queue_id_has_100_characters(void **state)
 {
     char name[200] = LOCATION "/queues/";
     const size_t start_size = strlen(name);
     struct testkit *kit = start();
+    (void)state;
     assert_int_equal(create_in(kit, ""), PORT_INVALID_ARGUMENT);
     assert_int_equal(create_in(kit, "projects/p/locations/l"), PORT_INVALID_ARGUMENT);
     assert_int_equal(create_in(kit, LOCATION "/queues/"), PORT_INVALID_ARGUMENT);
@@ -73,10 +75,11 @@ TEST_CLAUSES("CT-02", ct_02_a_queue_id_has_100_characters)
 }
 
 /* Goal: T1, every unnamed create makes a task of its own. Method: compare names of two. */
-TEST_CLAUSES("T1 CT-02", t1_unnamed_creates_make_distinct_tasks)
+static void t1_unnamed_creates_make_distinct_tasks(void **state)
 {
     struct testkit *kit = start();
     char first[128];
+    (void)state;
     assert_int_equal(create(kit, ""), PORT_OK);
     const struct bytes name = task_answer(kit)->name;
     assert_true(name.size < sizeof(first));
@@ -100,9 +103,10 @@ static enum port_code create_at(struct testkit *kit, int64_t seconds, uint32_t r
 
 /* Goal: past means now, 30 days are the limit, times are cut to microseconds and seconds. Method:
  * times around each, and when the handler runs. */
-TEST_CLAUSES("CT-08", ct_08_schedule_times)
+static void ct_08_schedule_times(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     testkit_run_until(kit, MS(1500) + 7);
     assert_int_equal(create_at(kit, 12, 0), PORT_OK);
     assert_int_equal(task_answer(kit)->schedule_time->seconds, BASE_SECONDS + 1);
@@ -140,9 +144,10 @@ static enum port_code create_sized(struct testkit *kit, size_t wire_size)
 
 /* Goal: the size limit is the reading's. Method: tasks of the limit and one byte more, each
  * reading. */
-TEST_CLAUSES("CT-09", ct_09_the_size_of_a_task)
+static void ct_09_the_size_of_a_task(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     assert_int_equal(create_sized(kit, 100000), PORT_OK);
     assert_int_equal(create_sized(kit, 100001), PORT_INVALID_ARGUMENT);
     testkit_close(kit);
@@ -163,7 +168,7 @@ TEST_CLAUSES("CT-09", ct_09_the_size_of_a_task)
 }
 
 /* Goal: a body goes only with the methods that take one. Method: every method with and without. */
-TEST_CLAUSES("CT-09", ct_09_a_body_needs_a_method_that_takes_it)
+static void ct_09_a_body_needs_a_method_that_takes_it(void **state)
 {
     static const struct {
         uint32_t method;
@@ -180,6 +185,7 @@ TEST_CLAUSES("CT-09", ct_09_a_body_needs_a_method_that_takes_it)
         {CLOUDTASKS_OPTIONS, false, false},
     };
     struct testkit *kit = start();
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct cloudtasks_http_request http = http_default;
         struct cloudtasks_app_engine_http_request app = {
@@ -202,7 +208,7 @@ TEST_CLAUSES("CT-09", ct_09_a_body_needs_a_method_that_takes_it)
 
 /* Goal: T11, whatever else is malformed is refused and changes nothing. Method: one fault per
  * task. */
-TEST_CLAUSES("T11 CT-09", t11_malformed_tasks_are_invalid)
+static void t11_malformed_tasks_are_invalid(void **state)
 {
     static uint8_t letters[80000];
     static const uint8_t scheme[] = "https://";
@@ -215,6 +221,7 @@ TEST_CLAUSES("T11 CT-09", t11_malformed_tasks_are_invalid)
         .http_request = &http_default,
         .app_engine_http_request = &app,
     };
+    (void)state;
     memset(letters, 'u', sizeof(letters));
     memcpy(letters, scheme, sizeof(scheme) - 1);
     assert_int_equal(create_task(kit, NULL), PORT_INVALID_ARGUMENT);
@@ -244,9 +251,10 @@ TEST_CLAUSES("T11 CT-09", t11_malformed_tasks_are_invalid)
 }
 
 /* Goal: the dispatch deadline has its range and default. Method: values around both ends. */
-TEST_CLAUSES("CT-14", ct_14_the_dispatch_deadline_has_a_range)
+static void ct_14_the_dispatch_deadline_has_a_range(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     assert_int_equal(create(kit, ""), PORT_OK);
     assert_int_equal(task_answer(kit)->dispatch_deadline->seconds, 600);
     assert_int_equal(create_deadline(kit, 15, 0, false), PORT_OK);
@@ -260,3 +268,13 @@ TEST_CLAUSES("CT-14", ct_14_the_dispatch_deadline_has_a_range)
     assert_int_equal(create_deadline(kit, 24 * 3600 + 16, 0, true), PORT_INVALID_ARGUMENT);
     testkit_close(kit);
 }
+
+TEST_MAIN(cloudtasks_limits,
+          TEST_CLAUSES("CT-02", ct_02_a_task_id_has_500_of_few_characters),
+          TEST_CLAUSES("CT-02", ct_02_a_queue_id_has_100_characters),
+          TEST_CLAUSES("T1 CT-02", t1_unnamed_creates_make_distinct_tasks),
+          TEST_CLAUSES("CT-08", ct_08_schedule_times),
+          TEST_CLAUSES("CT-09", ct_09_the_size_of_a_task),
+          TEST_CLAUSES("CT-09", ct_09_a_body_needs_a_method_that_takes_it),
+          TEST_CLAUSES("T11 CT-09", t11_malformed_tasks_are_invalid),
+          TEST_CLAUSES("CT-14", ct_14_the_dispatch_deadline_has_a_range))

@@ -60,10 +60,11 @@ static struct testkit *start_held(enum profile profile, const char *outcome, uin
 
 /* Goal: no page is larger than 1000, whatever is asked for; a missing queue has none. Method: more
  * tasks than that. */
-TEST_CLAUSES("CT-18", ct_18_a_page_has_at_most_1000_tasks)
+static void ct_18_a_page_has_at_most_1000_tasks(void **state)
 {
     static const uint32_t sizes[] = {0, 1000, 1001, UINT32_MAX};
     struct testkit *kit = start_held(PROFILE_DOCUMENTED, "as_made", 1001);
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(sizes); i++) {
         assert_int_equal(list_tasks(kit, sizes[i], NO_TOKEN), PORT_OK);
         assert_int_equal(page(kit)->tasks.count, 1000);
@@ -99,9 +100,10 @@ static uint32_t list_all(struct testkit *kit, uint32_t page_size)
 
 /* Goal: the pages of a queue that nobody touches give each task once, in either order. Method: all
  * sizes of pages. */
-TEST_CLAUSES("CT-18", ct_18_pages_give_every_task_once)
+static void ct_18_pages_give_every_task_once(void **state)
 {
     static const char *const outcomes[] = {"as_made", "newest_first", "short"};
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(outcomes); i++) {
         struct testkit *kit = start_held(PROFILE_DOCUMENTED, outcomes[i], 10);
         for (uint32_t size = 1; size < 12; size++) {
@@ -112,11 +114,12 @@ TEST_CLAUSES("CT-18", ct_18_pages_give_every_task_once)
 }
 
 /* Goal: order and length of a page are the service's. Method: each outcome. */
-TEST_CLAUSES("CT-18", ct_18_the_order_and_length_of_pages_is_free)
+static void ct_18_the_order_and_length_of_pages_is_free(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.list", "newest_first");
     struct token token;
+    (void)state;
     testkit_option(kit, "dispatch", 0);
     testkit_init(kit);
     assert_int_equal(list_tasks(kit, 2, NO_TOKEN), PORT_OK);
@@ -148,7 +151,7 @@ TEST_CLAUSES("CT-18", ct_18_the_order_and_length_of_pages_is_free)
 
 /* Goal: a token lives for two hours, in its queue, and any other text is none. Method: ask around
  * its end; texts. */
-TEST_CLAUSES("CT-18", ct_18_a_token_is_valid_for_two_hours)
+static void ct_18_a_token_is_valid_for_two_hours(void **state)
 {
     static const char *const others[] = {"x",
                                          "1.2.3",
@@ -160,6 +163,7 @@ TEST_CLAUSES("CT-18", ct_18_a_token_is_valid_for_two_hours)
                                          "0.1.7.0"};
     struct testkit *kit = start_held(PROFILE_DOCUMENTED, "as_made", 3);
     struct token token;
+    (void)state;
     assert_int_equal(list_tasks(kit, 2, NO_TOKEN), PORT_OK);
     keep_token(kit, &token);
     testkit_run_until(kit, HOURS(2) - 1);
@@ -174,8 +178,9 @@ TEST_CLAUSES("CT-18", ct_18_a_token_is_valid_for_two_hours)
 
 /* Goal: lists and GetTask may lag behind creates, for the adversary only, and not for long. Method:
  * look at once and later. */
-TEST_CLAUSES("CT-18", ct_18_what_is_new_may_not_be_seen_yet)
+static void ct_18_what_is_new_may_not_be_seen_yet(void **state)
 {
+    (void)state;
     for (uint32_t profile = 0; profile < PROFILE_COUNT; profile++) {
         struct testkit *kit = start_held((enum profile)profile, "lags", 1);
         struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.seen", "not_yet");
@@ -196,8 +201,9 @@ TEST_CLAUSES("CT-18", ct_18_what_is_new_may_not_be_seen_yet)
 }
 
 /* Goal: a list shows bodies only in the FULL view, to those who may see them. Method: both. */
-UNIT_TEST(ct_17_a_list_shows_bodies_by_the_same_rule)
+static void ct_17_a_list_shows_bodies_by_the_same_rule(void **state)
 {
+    (void)state;
     for (uint64_t readable = 0; readable < 2; readable++) {
         struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
         struct cloudtasks_list_tasks_request request = {.parent = BYTES_LITERAL(QUEUE)};
@@ -217,3 +223,11 @@ UNIT_TEST(ct_17_a_list_shows_bodies_by_the_same_rule)
         testkit_close(kit);
     }
 }
+
+TEST_MAIN(cloudtasks_lists,
+          TEST_CLAUSES("CT-18", ct_18_a_page_has_at_most_1000_tasks),
+          TEST_CLAUSES("CT-18", ct_18_pages_give_every_task_once),
+          TEST_CLAUSES("CT-18", ct_18_the_order_and_length_of_pages_is_free),
+          TEST_CLAUSES("CT-18", ct_18_a_token_is_valid_for_two_hours),
+          TEST_CLAUSES("CT-18", ct_18_what_is_new_may_not_be_seen_yet),
+          TEST(ct_17_a_list_shows_bodies_by_the_same_rule))

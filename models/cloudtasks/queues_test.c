@@ -5,9 +5,10 @@
 #include "models/cloudtasks/cloudtasks_testkit.h"
 
 /* Goal: CreateTask does not make queues. Method: create where no queue is, then look for one. */
-TEST_CLAUSES("CT-01", ct_01_create_without_a_queue_is_not_found)
+static void ct_01_create_without_a_queue_is_not_found(void **state)
 {
     struct testkit *kit = start_with("queue_state", START_MISSING);
+    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_NOT_FOUND);
     assert_int_equal(testkit_last(kit, WORLD_REFUSED)->code, PORT_NOT_FOUND);
     assert_int_equal(testkit_last(kit, WORLD_REFUSED)->request, 1);
@@ -19,9 +20,10 @@ TEST_CLAUSES("CT-01", ct_01_create_without_a_queue_is_not_found)
 }
 
 /* Goal: a queue missing by a fault comes back with the heal. Method: pin the fault, heal. */
-TEST_CLAUSES("CT-01", ct_01_a_missing_queue_is_there_after_the_heal)
+static void ct_01_a_missing_queue_is_there_after_the_heal(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "admin_missing", 1);
     (void)testkit_pin(kit, "cloudtasks.admin", "missing_until_heal");
     testkit_init(kit);
@@ -35,9 +37,10 @@ TEST_CLAUSES("CT-01", ct_01_a_missing_queue_is_there_after_the_heal)
 
 /* Goal: T7, a shortened ttl shortens the protection of what is removed later. Method: the fault
  * after the first creation. */
-TEST_CLAUSES("T7", t7_a_shortened_ttl_takes_protection_away)
+static void t7_a_shortened_ttl_takes_protection_away(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "tombstone_reading", 1 + TOMBSTONE_FIXED_TTL);
     testkit_option(kit, "tombstone_ttl", DAYS(9));
     testkit_option(kit, "admin_shorten_ttl", 1);
@@ -55,7 +58,7 @@ TEST_CLAUSES("T7", t7_a_shortened_ttl_takes_protection_away)
 }
 
 /* Goal: T8, pauses from outside end by themselves or with the heal. Method: pin each. */
-TEST_CLAUSES("T8 CT-10", t8_a_pause_from_outside_ends)
+static void t8_a_pause_from_outside_ends(void **state)
 {
     static const struct {
         const char *outcome;
@@ -65,6 +68,7 @@ TEST_CLAUSES("T8 CT-10", t8_a_pause_from_outside_ends)
         {"pause_at_start_until_heal", false},
         {"pause_after_first_until_heal", false},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
         testkit_option(kit, "admin_pause", 1);
@@ -88,9 +92,10 @@ TEST_CLAUSES("T8 CT-10", t8_a_pause_from_outside_ends)
 
 /* Goal: heal before the end of a brief pause ends it, once. Method: heal, pause by the job, and
  * pass the instant at which the brief pause would have ended. */
-TEST_CLAUSES("T8", t8_a_heal_leaves_the_jobs_own_pause_alone)
+static void t8_a_heal_leaves_the_jobs_own_pause_alone(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "admin_pause", 1);
     (void)testkit_pin(kit, "cloudtasks.admin", "pause_at_start_brief");
     testkit_init(kit);
@@ -104,9 +109,10 @@ TEST_CLAUSES("T8", t8_a_heal_leaves_the_jobs_own_pause_alone)
 }
 
 /* Goal: a waking queue is NOT_FOUND and dispatches nothing, then is as before. Method: pin it. */
-TEST_CLAUSES("CT-11", ct_11_a_waking_queue_is_not_found_for_a_while)
+static void ct_11_a_waking_queue_is_not_found_for_a_while(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "admin_missing", 1);
     testkit_option(kit, "admin_length", MINUTES(3));
     (void)testkit_pin(kit, "cloudtasks.admin", "waking_at_start");
@@ -125,9 +131,10 @@ TEST_CLAUSES("CT-11", ct_11_a_waking_queue_is_not_found_for_a_while)
 
 /* Goal: T9, waking ends with the heal, and single calls may meet it. Method: heal; the fate
  * menu. */
-TEST_CLAUSES("T9 CT-11", t9_waking_ends_with_the_heal)
+static void t9_waking_ends_with_the_heal(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "admin_missing", 1);
     (void)testkit_pin(kit, "cloudtasks.admin", "waking_at_start");
     testkit_init(kit);
@@ -140,10 +147,11 @@ TEST_CLAUSES("T9 CT-11", t9_waking_ends_with_the_heal)
 
 /* Goal: a purge deletes what was there before, and nothing later. Method: a task before, one
  * after; a purge that takes its minute. */
-TEST_CLAUSES("CT-20", ct_20_a_purge_takes_the_tasks_before_it)
+static void ct_20_a_purge_takes_the_tasks_before_it(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.purge", "in_a_minute");
+    (void)state;
     testkit_init(kit);
     assert_int_equal(pause_queue(kit), PORT_OK);
     assert_int_equal(purge_queue(kit), PORT_OK);
@@ -168,9 +176,10 @@ TEST_CLAUSES("CT-20", ct_20_a_purge_takes_the_tasks_before_it)
 
 /* Goal: a task may still be dispatched while the purge is under way. Method: it is, then is not
  * purged a second time. */
-TEST_CLAUSES("CT-20", ct_20_tasks_may_be_dispatched_during_a_purge)
+static void ct_20_tasks_may_be_dispatched_during_a_purge(void **state)
 {
     struct testkit *kit = start_pinned("cloudtasks.purge", "in_a_minute");
+    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     assert_int_equal(purge_queue(kit), PORT_OK);
     testkit_run_for(kit, MINUTES(2));
@@ -182,7 +191,7 @@ TEST_CLAUSES("CT-20", ct_20_tasks_may_be_dispatched_during_a_purge)
 
 /* Goal: T7 and an open point: purged names are remembered, but not for the adversary. Method:
  * create again under each. */
-TEST_CLAUSES("T7 CT-20", t7_a_purge_may_forget_names_for_the_adversary)
+static void t7_a_purge_may_forget_names_for_the_adversary(void **state)
 {
     static const struct {
         enum profile profile;
@@ -195,6 +204,7 @@ TEST_CLAUSES("T7 CT-20", t7_a_purge_may_forget_names_for_the_adversary)
         {PROFILE_ADVERSARY, TOMBSTONES_KEPT, PORT_ALREADY_EXISTS},
         {PROFILE_DOCUMENTED, TOMBSTONES_LOST, PORT_OK},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct testkit *kit = open_kit(cases[i].profile);
         testkit_option(kit, "purge_tombstones", cases[i].option);
@@ -212,9 +222,10 @@ TEST_CLAUSES("T7 CT-20", t7_a_purge_may_forget_names_for_the_adversary)
 }
 
 /* Goal: DeleteQueue drops the tasks and takes the queue away. Method: look for both. */
-TEST_CLAUSES("CT-21", ct_21_delete_queue_drops_all_tasks)
+static void ct_21_delete_queue_drops_all_tasks(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     assert_int_equal(pause_queue(kit), PORT_OK);
     testkit_run_for(kit, SECONDS(1));
@@ -243,10 +254,11 @@ static enum port_code create_queue_named(struct testkit *kit, const char *parent
 
 /* Goal: queues are made where they are asked for, as many as are, and nowhere else. Method: good
  * and bad names, more than the first table holds. */
-TEST_CLAUSES("CT-02", ct_02_queues_are_made_by_name)
+static void ct_02_queues_are_made_by_name(void **state)
 {
     static const char *const names[] = {"a", "b", "c", "d", "e", "f", "g", "h", "i", "j"};
     struct testkit *kit = start();
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
         uint8_t name[64] = {0};
         struct byte_writer writer;
@@ -267,9 +279,10 @@ TEST_CLAUSES("CT-02", ct_02_queues_are_made_by_name)
 
 /* Goal: a queue that is deleted during a brief pause does not come back to life with its end.
  * Method: delete it, and pass that instant. */
-TEST_CLAUSES("T8", t8_a_pause_ends_with_its_queue)
+static void t8_a_pause_ends_with_its_queue(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "admin_pause", 1);
     (void)testkit_pin(kit, "cloudtasks.admin", "pause_at_start_brief");
     testkit_init(kit);
@@ -282,9 +295,10 @@ TEST_CLAUSES("T8", t8_a_pause_ends_with_its_queue)
 }
 
 /* Goal: the two readings of the name's rest. Method: CreateQueue before and after each window. */
-TEST_CLAUSES("CT-21", ct_21_a_deleted_queues_name_rests)
+static void ct_21_a_deleted_queues_name_rests(void **state)
 {
     struct testkit *kit = start_with("queue_reuse_reading", 1 + QUEUE_REUSE_REFUSE_7D);
+    (void)state;
     assert_int_equal(create_queue(kit), PORT_ALREADY_EXISTS);
     assert_int_equal(delete_queue(kit), PORT_OK);
     testkit_run_for(kit, DAYS(7) - 1);
@@ -309,10 +323,11 @@ TEST_CLAUSES("CT-21", ct_21_a_deleted_queues_name_rests)
 }
 
 /* Goal: by default the run draws one of the readings, once. Method: pin the second. */
-TEST_CLAUSES("CT-21", ct_21_the_reading_is_drawn_once)
+static void ct_21_the_reading_is_drawn_once(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.reading.queue_reuse", "ghost_3d");
+    (void)state;
     testkit_init(kit);
     assert_int_equal(delete_queue(kit), PORT_OK);
     assert_int_equal(pin->draws, 0);
@@ -324,7 +339,7 @@ TEST_CLAUSES("CT-21", ct_21_the_reading_is_drawn_once)
 
 /* Goal: an open point: names outlive the queue, but not for the adversary. Method: re-create the
  * queue while a fixed window of nine days still runs. */
-TEST_CLAUSES("CT-21", ct_21_names_outlive_their_queue_but_not_for_the_adversary)
+static void ct_21_names_outlive_their_queue_but_not_for_the_adversary(void **state)
 {
     static const struct {
         enum profile profile;
@@ -336,6 +351,7 @@ TEST_CLAUSES("CT-21", ct_21_names_outlive_their_queue_but_not_for_the_adversary)
         {PROFILE_ADVERSARY, TOMBSTONES_KEPT, PORT_ALREADY_EXISTS},
         {PROFILE_DOCUMENTED, TOMBSTONES_LOST, PORT_OK},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct testkit *kit = open_kit(cases[i].profile);
         testkit_option(kit, "recreate_tombstones", cases[i].option);
@@ -357,9 +373,10 @@ TEST_CLAUSES("CT-21", ct_21_names_outlive_their_queue_but_not_for_the_adversary)
 
 /* Goal: T7, deletion from outside comes with a re-creation as soon as the name allows it, which the
  * heal does not hasten. Method: pin it. */
-TEST_CLAUSES("T7 CT-21", t7_a_queue_deleted_from_outside_comes_back_by_the_rules)
+static void t7_a_queue_deleted_from_outside_comes_back_by_the_rules(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "admin_recreate", 1);
     (void)testkit_pin(kit, "cloudtasks.admin", "recreate_after_fourth");
     testkit_init(kit);
@@ -380,9 +397,10 @@ TEST_CLAUSES("T7 CT-21", t7_a_queue_deleted_from_outside_comes_back_by_the_rules
 
 /* Goal: a re-creation from outside does not break the rest of a name that was used in between.
  * Method: make and delete the queue at the instant of the planned re-creation, before it. */
-TEST_CLAUSES("T7 CT-21", t7_a_queue_that_was_deleted_anew_rests_anew)
+static void t7_a_queue_that_was_deleted_anew_rests_anew(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "admin_recreate", 1);
     testkit_option(kit, "queue_reuse_reading", 1 + QUEUE_REUSE_GHOST_3D);
     (void)testkit_pin(kit, "cloudtasks.admin", "recreate_after_first");
@@ -400,7 +418,7 @@ TEST_CLAUSES("T7 CT-21", t7_a_queue_that_was_deleted_anew_rests_anew)
 
 /* Goal: what no option offers is not done to a queue. Method: no draw without an option; with
  * one, only its own group is on offer. */
-UNIT_TEST(t7_only_what_the_options_offer_is_done)
+static void t7_only_what_the_options_offer_is_done(void **state)
 {
     static const struct {
         const char *option;
@@ -418,6 +436,7 @@ UNIT_TEST(t7_only_what_the_options_offer_is_done)
     };
     struct testkit *kit = open_kit(PROFILE_ADVERSARY);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.admin", "none");
+    (void)state;
     testkit_init(kit);
     assert_int_equal(pin->draws, 0);
     testkit_close(kit);
@@ -434,9 +453,10 @@ UNIT_TEST(t7_only_what_the_options_offer_is_done)
 
 /* Goal: a healed run is not harmed any more. Method: heal before the creation that was waited
  * for. */
-TEST_CLAUSES("T7", t7_the_heal_calls_off_what_was_planned)
+static void t7_the_heal_calls_off_what_was_planned(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "admin_purge", 1);
     (void)testkit_pin(kit, "cloudtasks.admin", "purge_after_fourth");
     testkit_init(kit);
@@ -451,9 +471,10 @@ TEST_CLAUSES("T7", t7_the_heal_calls_off_what_was_planned)
 
 /* Goal: T14, GetQueue shows the ttl if there is one, to those who may read. Method: three
  * settings. */
-TEST_CLAUSES("T14", t14_get_queue_tells_the_ttl)
+static void t14_get_queue_tells_the_ttl(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     assert_int_equal(get_queue(kit), PORT_OK);
     assert_null(queue_answer(kit)->tombstone_ttl);
     assert_int_equal(queue_answer(kit)->task_ttl->seconds, 31 * 24 * 3600);
@@ -476,9 +497,10 @@ TEST_CLAUSES("T14", t14_get_queue_tells_the_ttl)
 
 /* Goal: a disabled queue takes tasks and dispatches none until it is resumed; GetQueue says so.
  * Method: by option, and from outside until the heal. */
-TEST_CLAUSES("CT-10", ct_10_a_disabled_queue_holds_its_tasks)
+static void ct_10_a_disabled_queue_holds_its_tasks(void **state)
 {
     struct testkit *kit = start_with("queue_state", START_DISABLED);
+    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     testkit_run_for(kit, HOURS(5));
     testkit_heal(kit);
@@ -506,10 +528,11 @@ TEST_CLAUSES("CT-10", ct_10_a_disabled_queue_holds_its_tasks)
 
 /* Goal: a queue that nobody used for 30 days, or that is new, may be NOT_FOUND for minutes, with
  * nothing dispatched. Method: pin it; one day less changes nothing. */
-TEST_CLAUSES("CT-11", ct_11_an_idle_or_new_queue_may_have_to_wake)
+static void ct_11_an_idle_or_new_queue_may_have_to_wake(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.waking", "in_minutes");
+    (void)state;
     testkit_option(kit, "admin_length", MINUTES(3));
     testkit_init(kit);
     testkit_run_for(kit, DAYS(29));
@@ -541,11 +564,12 @@ TEST_CLAUSES("CT-11", ct_11_an_idle_or_new_queue_may_have_to_wake)
 
 /* Goal: a dispatch that comes after 30 idle days waits for the queue, too. Method: a task scheduled
  * 30 days ahead. */
-TEST_CLAUSES("T9 CT-11", t9_a_task_of_an_idle_queue_waits_for_it)
+static void t9_a_task_of_an_idle_queue_waits_for_it(void **state)
 {
     struct testkit *kit = start_pinned("cloudtasks.waking", "in_minutes");
     const struct cloudtasks_timestamp when = {(int64_t)((CLOCK_BASE + DAYS(30)) / NANOS_PER_S), 0};
     const struct cloudtasks_task task = {.http_request = &http_default, .schedule_time = &when};
+    (void)state;
     assert_int_equal(create_task(kit, &task), PORT_OK);
     testkit_run_until(kit, DAYS(30) + SECONDS(29));
     assert_int_equal(handled(kit), 0);
@@ -576,9 +600,10 @@ update(struct testkit *kit, int64_t tombstone_ttl, int64_t task_ttl, const char 
 
 /* Goal: UpdateQueue makes a queue, and changes one. Method: both; bounds of its fields; a name that
  * rests. */
-TEST_CLAUSES("T14", t14_update_queue_makes_or_changes_a_queue)
+static void t14_update_queue_makes_or_changes_a_queue(void **state)
 {
     struct testkit *kit = start_with("queue_state", START_MISSING);
+    (void)state;
     assert_int_equal(update(kit, SECONDS_OF(HOURS(5)), 0, ""), PORT_OK);
     assert_int_equal(queue_answer(kit)->tombstone_ttl->seconds, 5 * 3600);
     assert_null(queue_answer(kit)->http_target);
@@ -599,9 +624,10 @@ TEST_CLAUSES("T14", t14_update_queue_makes_or_changes_a_queue)
 
 /* Goal: a queue's own task_ttl decides, also for tasks that wait when it is changed. Method: shorten
  * it under a held task. */
-TEST_CLAUSES("CT-07", ct_07_a_queue_has_a_ttl_of_its_own)
+static void ct_07_a_queue_has_a_ttl_of_its_own(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     assert_int_equal(pause_queue(kit), PORT_OK);
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     testkit_run_until(kit, DAYS(11));
@@ -617,9 +643,10 @@ TEST_CLAUSES("CT-07", ct_07_a_queue_has_a_ttl_of_its_own)
 
 /* Goal: a target of the queue takes the place of every task's URL, and nobody is told. Method: by
  * option, by call, and from outside until the heal. */
-TEST_CLAUSES("CT-27", ct_27_the_queues_target_wins_over_the_tasks_url)
+static void ct_27_the_queues_target_wins_over_the_tasks_url(void **state)
 {
     struct testkit *kit = start_with("queue_target", 1);
+    (void)state;
     assert_int_equal(create(kit, TASK_A), PORT_OK);
     testkit_run_for(kit, SECONDS(1));
     assert_int_equal(handled(kit), 0);
@@ -646,9 +673,10 @@ TEST_CLAUSES("CT-27", ct_27_the_queues_target_wins_over_the_tasks_url)
 
 /* Goal: T7, what GetQueue told is not what is there afterwards. Method: pin it; the answer has the
  * old ttl, the next one the new. */
-TEST_CLAUSES("T7", t7_a_ttl_may_change_right_after_it_was_read)
+static void t7_a_ttl_may_change_right_after_it_was_read(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "tombstone_reading", 1 + TOMBSTONE_FIXED_TTL);
     testkit_option(kit, "tombstone_ttl", DAYS(9));
     testkit_option(kit, "admin_shorten_ttl", 1);
@@ -667,8 +695,9 @@ TEST_CLAUSES("T7", t7_a_ttl_may_change_right_after_it_was_read)
 
 /* Goal: T7 and an open point: whether a shorter ttl releases names that are remembered already.
  * Method: shorten it after the removal, under both outcomes. */
-TEST_CLAUSES("T7 CT-06", t7_a_shorter_ttl_may_be_that_of_older_names)
+static void t7_a_shorter_ttl_may_be_that_of_older_names(void **state)
 {
+    (void)state;
     for (uint32_t profile = 0; profile < PROFILE_COUNT; profile++) {
         struct testkit *kit = open_kit((enum profile)profile);
         testkit_option(kit, "tombstone_reading", 1 + TOMBSTONE_FIXED_TTL);
@@ -688,8 +717,9 @@ TEST_CLAUSES("T7 CT-06", t7_a_shorter_ttl_may_be_that_of_older_names)
 
 /* Goal: an open point of CT-20: tasks made while a purge is under way may be taken, by the adversary
  * only. Method: create in between. */
-TEST_CLAUSES("CT-20", ct_20_a_slow_purge_may_take_later_tasks)
+static void ct_20_a_slow_purge_may_take_later_tasks(void **state)
 {
+    (void)state;
     for (uint32_t profile = 0; profile < PROFILE_COUNT; profile++) {
         struct testkit *kit = open_kit((enum profile)profile);
         (void)testkit_pin(kit, "cloudtasks.purge", "takes_later_ones_too");
@@ -705,8 +735,9 @@ TEST_CLAUSES("CT-20", ct_20_a_slow_purge_may_take_later_tasks)
     }
 }
 
-TEST_CLAUSES("CT-20", ct_20_a_served_purge_journals_the_tasks_that_it_destroys)
+static void ct_20_a_served_purge_journals_the_tasks_that_it_destroys(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     testkit_init(kit);
     kit->world->served = true;
@@ -720,8 +751,9 @@ TEST_CLAUSES("CT-20", ct_20_a_served_purge_journals_the_tasks_that_it_destroys)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("CT-31", ct_31_queues_are_listed_by_name)
+static void ct_31_queues_are_listed_by_name(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     kit->options[OPTION_QUEUE].text =
         BYTES_LITERAL(LOCATION "/queues/r " LOCATION "2/queues/s " QUEUE);
@@ -738,3 +770,37 @@ TEST_CLAUSES("CT-31", ct_31_queues_are_listed_by_name)
     assert_int_equal(list.page_token.size, 0);
     testkit_close(kit);
 }
+
+TEST_MAIN(cloudtasks_queues,
+          TEST_CLAUSES("CT-01", ct_01_create_without_a_queue_is_not_found),
+          TEST_CLAUSES("CT-01", ct_01_a_missing_queue_is_there_after_the_heal),
+          TEST_CLAUSES("T7", t7_a_shortened_ttl_takes_protection_away),
+          TEST_CLAUSES("T8 CT-10", t8_a_pause_from_outside_ends),
+          TEST_CLAUSES("T8", t8_a_heal_leaves_the_jobs_own_pause_alone),
+          TEST_CLAUSES("CT-11", ct_11_a_waking_queue_is_not_found_for_a_while),
+          TEST_CLAUSES("T9 CT-11", t9_waking_ends_with_the_heal),
+          TEST_CLAUSES("CT-20", ct_20_a_purge_takes_the_tasks_before_it),
+          TEST_CLAUSES("CT-20", ct_20_tasks_may_be_dispatched_during_a_purge),
+          TEST_CLAUSES("T7 CT-20", t7_a_purge_may_forget_names_for_the_adversary),
+          TEST_CLAUSES("CT-21", ct_21_delete_queue_drops_all_tasks),
+          TEST_CLAUSES("CT-02", ct_02_queues_are_made_by_name),
+          TEST_CLAUSES("T8", t8_a_pause_ends_with_its_queue),
+          TEST_CLAUSES("CT-21", ct_21_a_deleted_queues_name_rests),
+          TEST_CLAUSES("CT-21", ct_21_the_reading_is_drawn_once),
+          TEST_CLAUSES("CT-21", ct_21_names_outlive_their_queue_but_not_for_the_adversary),
+          TEST_CLAUSES("T7 CT-21", t7_a_queue_deleted_from_outside_comes_back_by_the_rules),
+          TEST_CLAUSES("T7 CT-21", t7_a_queue_that_was_deleted_anew_rests_anew),
+          TEST(t7_only_what_the_options_offer_is_done),
+          TEST_CLAUSES("T7", t7_the_heal_calls_off_what_was_planned),
+          TEST_CLAUSES("T14", t14_get_queue_tells_the_ttl),
+          TEST_CLAUSES("CT-10", ct_10_a_disabled_queue_holds_its_tasks),
+          TEST_CLAUSES("CT-11", ct_11_an_idle_or_new_queue_may_have_to_wake),
+          TEST_CLAUSES("T9 CT-11", t9_a_task_of_an_idle_queue_waits_for_it),
+          TEST_CLAUSES("T14", t14_update_queue_makes_or_changes_a_queue),
+          TEST_CLAUSES("CT-07", ct_07_a_queue_has_a_ttl_of_its_own),
+          TEST_CLAUSES("CT-27", ct_27_the_queues_target_wins_over_the_tasks_url),
+          TEST_CLAUSES("T7", t7_a_ttl_may_change_right_after_it_was_read),
+          TEST_CLAUSES("T7 CT-06", t7_a_shorter_ttl_may_be_that_of_older_names),
+          TEST_CLAUSES("CT-20", ct_20_a_served_purge_journals_the_tasks_that_it_destroys),
+          TEST_CLAUSES("CT-31", ct_31_queues_are_listed_by_name),
+          TEST_CLAUSES("CT-20", ct_20_a_slow_purge_may_take_later_tasks))

@@ -31,10 +31,11 @@ static nanos delay_of(struct testkit *kit, const char *name, enum port_code code
 
 /* Goal: names take longer, and names in sequence fail at times. Method: unnamed, named, one that
  * follows the last and one that does not, under each outcome. */
-TEST_CLAUSES("CT-24", ct_24_names_cost_time_and_sequences_errors)
+static void ct_24_names_cost_time_and_sequences_errors(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
     struct testkit_pin *pin = testkit_pin(kit, "cloudtasks.sequence", "slow");
+    (void)state;
     testkit_option(kit, "name_latency", MS(50));
     testkit_option(kit, "names_in_sequence", 1);
     testkit_init(kit);
@@ -72,9 +73,10 @@ static enum port_code make_other_queue(struct testkit *kit)
 
 /* Goal: calls beyond a quota are RESOURCE_EXHAUSTED without effect until the minute is over. Method:
  * each quota at its limit. */
-TEST_CLAUSES("CT-26", ct_26_calls_beyond_a_quota_are_refused)
+static void ct_26_calls_beyond_a_quota_are_refused(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "quota_calls", 6);
     testkit_option(kit, "quota_lists", 2);
     testkit_option(kit, "quota_runs", 1);
@@ -111,10 +113,11 @@ static uint32_t takes_now(struct testkit *kit, uint32_t asked)
 
 /* Goal: a queue takes so many creates per second, half as many more every five minutes. Method:
  * count over twenty minutes. */
-TEST_CLAUSES("T15", t15_a_new_queue_takes_its_creates_in_a_ramp)
+static void t15_a_new_queue_takes_its_creates_in_a_ramp(void **state)
 {
     static const uint32_t steps[] = {10, 15, 23, 35};
     struct testkit *kit = start_with("ramp", 10);
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(steps); i++) {
         testkit_run_until(kit, i * MINUTES(5));
         assert_int_equal(takes_now(kit, 50), steps[i]);
@@ -126,9 +129,10 @@ TEST_CLAUSES("T15", t15_a_new_queue_takes_its_creates_in_a_ramp)
 
 /* Goal: dispatches keep to the queue's rate, but for a burst. Method: two per second, a burst of
  * three, ten tasks. */
-TEST_CLAUSES("CT-15", ct_15_a_queue_dispatches_at_its_rate)
+static void ct_15_a_queue_dispatches_at_its_rate(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "dispatch_rate", 2 * MODEL_DECIMAL_ONE);
     testkit_option(kit, "dispatch_burst", 3);
     testkit_init(kit);
@@ -147,10 +151,11 @@ TEST_CLAUSES("CT-15", ct_15_a_queue_dispatches_at_its_rate)
 
 /* Goal: by default nothing is limited or slow. Method: the options' defaults; many creates at one
  * instant. */
-UNIT_TEST(ct_26_no_rule_is_on_unless_asked_for)
+static void ct_26_no_rule_is_on_unless_asked_for(void **state)
 {
     struct testkit *kit = start();
     const struct cloudtasks *model = kit->state;
+    (void)state;
     assert_int_equal(model->rules, 0);
     assert_int_equal(takes_now(kit, 2000), 2000);
     assert_int_equal(delay_of(kit, TASK_A, PORT_OK), 0);
@@ -159,9 +164,10 @@ UNIT_TEST(ct_26_no_rule_is_on_unless_asked_for)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("CT-28", ct_28_a_queue_limits_concurrent_attempts)
+static void ct_28_a_queue_limits_concurrent_attempts(void **state)
 {
     struct testkit *kit = open_kit(PROFILE_DOCUMENTED);
+    (void)state;
     testkit_option(kit, "dispatch_concurrency", 2);
     testkit_option(kit, "handler_latency", SECONDS(1));
     testkit_init(kit);
@@ -192,18 +198,20 @@ static bool takes_deadline(enum profile profile, nanos deadline)
     return taken;
 }
 
-TEST_CLAUSES("CT-29", ct_29_a_long_deadline_is_refused_when_observed)
+static void ct_29_a_long_deadline_is_refused_when_observed(void **state)
 {
+    (void)state;
     assert_true(takes_deadline(PROFILE_OBSERVED, SECONDS(30)));
     assert_false(takes_deadline(PROFILE_OBSERVED, SECONDS(30) + 1));
     assert_true(takes_deadline(PROFILE_OBSERVED, TIME_NEVER));
     assert_true(takes_deadline(PROFILE_DOCUMENTED, SECONDS(60)));
 }
 
-TEST_CLAUSES("CT-30", ct_30_the_basic_view_has_all_but_the_body)
+static void ct_30_the_basic_view_has_all_but_the_body(void **state)
 {
     struct testkit *kit = start_pinned("cloudtasks.dispatch", "fails_then_ok");
     const struct cloudtasks_http_request other = {.url = BYTES_LITERAL("https://example.com/y")};
+    (void)state;
     assert_int_equal(create_body(kit, TASK_A, "body"), PORT_OK);
     assert_int_equal(create_http(kit, &other), PORT_OK);
     assert_bytes_equal(task_answer(kit)->http_request->url, other.url);
@@ -216,13 +224,25 @@ TEST_CLAUSES("CT-30", ct_30_the_basic_view_has_all_but_the_body)
     testkit_close(kit);
 }
 
-UNIT_TEST(ct_09_a_relative_uri_has_no_spaces)
+static void ct_09_a_relative_uri_has_no_spaces(void **state)
 {
     struct testkit *kit = start();
     struct cloudtasks_app_engine_http_request request = {.relative_uri = BYTES_LITERAL("/a+b")};
     const struct cloudtasks_task task = {.app_engine_http_request = &request};
+    (void)state;
     assert_int_equal(create_task(kit, &task), PORT_OK);
     request.relative_uri = BYTES_LITERAL("/a b");
     assert_int_equal(create_task(kit, &task), PORT_INVALID_ARGUMENT);
     testkit_close(kit);
 }
+
+TEST_MAIN(cloudtasks_rules,
+          TEST_CLAUSES("CT-24", ct_24_names_cost_time_and_sequences_errors),
+          TEST_CLAUSES("CT-26", ct_26_calls_beyond_a_quota_are_refused),
+          TEST_CLAUSES("T15", t15_a_new_queue_takes_its_creates_in_a_ramp),
+          TEST_CLAUSES("CT-15", ct_15_a_queue_dispatches_at_its_rate),
+          TEST_CLAUSES("CT-28", ct_28_a_queue_limits_concurrent_attempts),
+          TEST_CLAUSES("CT-29", ct_29_a_long_deadline_is_refused_when_observed),
+          TEST_CLAUSES("CT-30", ct_30_the_basic_view_has_all_but_the_body),
+          TEST(ct_09_a_relative_uri_has_no_spaces),
+          TEST(ct_26_no_rule_is_on_unless_asked_for))

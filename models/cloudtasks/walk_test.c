@@ -291,10 +291,11 @@ check_fired(const struct fired *fired, enum profile profile, size_t index, uint3
 /* Goal: no history breaks a clause, and each is a function of its seed. Method: random requests,
  * times and draws under all profiles; the journal is read as it grows; every eighth walk is made
  * twice; what came up is what the profiles allow, all of it. */
-UNIT_TEST(walks_keep_the_clauses)
+static void walks_keep_the_clauses(void **state)
 {
     static struct walk walk;
     static struct fired fired;
+    (void)state;
     for (uint64_t seed = 1; seed <= WALKS; seed++) {
         const uint64_t digest = walk_once(&walk, seed, &fired);
         if (seed % 8 == 0) {
@@ -309,3 +310,5 @@ UNIT_TEST(walks_keep_the_clauses)
         }
     }
 }
+
+TEST_MAIN(cloudtasks_walk, TEST(walks_keep_the_clauses))

@@ -4,8 +4,9 @@
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
-UNIT_TEST(a_shape_has_no_values_ids_or_comments)
+static void a_shape_has_no_values_ids_or_comments(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"INSERT INTO d.fares (id) VALUES ('a'), ('b')", "INSERT INTO d.fares"},
         {"/* run 7 */ DELETE\n FROM t -- old\n WHERE id = 3", "DELETE FROM t WHERE id"},
@@ -25,8 +26,9 @@ UNIT_TEST(a_shape_has_no_values_ids_or_comments)
     assert_string_equal(shape.text, "");
 }
 
-UNIT_TEST(any_text_has_a_printable_shape)
+static void any_text_has_a_printable_shape(void **state)
 {
+    (void)state;
     static const char alphabet[] = "abcdefghij  _.`1-/*\n\xc3\x1b";
     for (uint64_t seed = 0; seed < 3000; seed++) {
         uint8_t text[300];
@@ -42,3 +44,7 @@ UNIT_TEST(any_text_has_a_printable_shape)
         }
     }
 }
+
+TEST_MAIN(sql_shape,
+          cmocka_unit_test(a_shape_has_no_values_ids_or_comments),
+          cmocka_unit_test(any_text_has_a_printable_shape))

@@ -146,9 +146,10 @@ assert_document(struct fixture *f, struct bytes name, const char *members)
 
 /* --- writes ------------------------------------------------------------------------------------ */
 
-TEST_CLAUSES("FS-01 FS-03 FS-05", a_commit_applies_in_order_or_not_at_all)
+static void a_commit_applies_in_order_or_not_at_all(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     struct firestore_write *create = SET("c/a", 3);
     create->current_document = EXISTS(false);
     assert_int_equal(commit(f, NO_TRANSACTION, LIST(SET("c/a", 1), SET("c/a", 2))), PORT_OK);
@@ -170,9 +171,10 @@ TEST_CLAUSES("FS-01 FS-03 FS-05", a_commit_applies_in_order_or_not_at_all)
     tear_down(f);
 }
 
-TEST_CLAUSES("FS-02 FS-04", the_journal_has_the_document_after_masks_and_transforms)
+static void the_journal_has_the_document_after_masks_and_transforms(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     const struct firestore_write first = {
         .update = DOCUMENT("users/u/orders/o",
                            FIELD("z", TEXT("kept")),
@@ -198,9 +200,10 @@ TEST_CLAUSES("FS-02 FS-04", the_journal_has_the_document_after_masks_and_transfo
     tear_down(f);
 }
 
-TEST_CLAUSES("FS-06", each_create_without_an_id_makes_a_document)
+static void each_create_without_an_id_makes_a_document(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     const struct firestore_create_document_request request = {.parent = BYTES_LITERAL(ROOT),
                                                               .collection_id = BYTES_LITERAL("c")};
     assert_int_equal(testkit_call(f->kit, &firestore_create_document_method, &request), PORT_OK);
@@ -209,10 +212,11 @@ TEST_CLAUSES("FS-06", each_create_without_an_id_makes_a_document)
     tear_down(f);
 }
 
-TEST_CLAUSES("FS-07", names_depths_and_sizes_are_limited)
+static void names_depths_and_sizes_are_limited(void **state)
 {
     static const uint8_t zeros[1 << 20] = {0};
     struct fixture *f = set_up();
+    (void)state;
     const struct firestore_value large = {.bytes_value = {zeros, sizeof(zeros)},
                                           .has_bytes_value = true};
     const struct firestore_write *const invalid[] = {
@@ -246,9 +250,10 @@ static int32_t status_at(const struct fixture *f, uint32_t index)
     return ((const struct rpc_status *)response->status.items[index])->code;
 }
 
-TEST_CLAUSES("FS-08 FS-09 FS-20", the_writes_of_a_batch_fail_one_by_one)
+static void the_writes_of_a_batch_fail_one_by_one(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     struct firestore_write *update = SET("c/a", 1);
     update->current_document = EXISTS(true);
     struct firestore_batch_write_request request = {BYTES_LITERAL(DATABASE),
@@ -307,9 +312,10 @@ static void assert_query(struct fixture *f,
     assert_bytes_equal(((struct bytes){f->text, count}), bytes_of_text(ids));
 }
 
-TEST_CLAUSES("FS-11 FS-12 FS-22", queries_sort_by_their_inequality_and_aggregate)
+static void queries_sort_by_their_inequality_and_aggregate(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     const struct firestore_write text = {.update = DOCUMENT("c/t", FIELD("n", TEXT("9")))};
     assert_int_equal(commit(f,
                             NO_TRANSACTION,
@@ -364,9 +370,10 @@ static enum port_code write_array(struct fixture *f, uint32_t count, uint32_t di
 }
 
 /* The name has 20 bytes, the field's name 2, each number 8, and the document 32 more. */
-TEST_CLAUSES("FS-23", a_document_is_limited_by_storage_size_and_index_entries)
+static void a_document_is_limited_by_storage_size_and_index_entries(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     assert_int_equal(write_array(f, 131064, 1), PORT_OK);
     assert_int_equal(write_array(f, 131065, 1), PORT_INVALID_ARGUMENT);
     assert_int_equal(write_array(f, 40001, 40000), PORT_OK);
@@ -374,9 +381,10 @@ TEST_CLAUSES("FS-23", a_document_is_limited_by_storage_size_and_index_entries)
     tear_down(f);
 }
 
-TEST_CLAUSES("FS-24", a_list_has_pages_of_twenty_by_default)
+static void a_list_has_pages_of_twenty_by_default(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     for (uint8_t i = 0; i < 21; i++) {
         uint8_t name[] = ROOT "/c/?";
         name[sizeof(name) - 2] = (uint8_t)('a' + i);
@@ -392,7 +400,7 @@ TEST_CLAUSES("FS-24", a_list_has_pages_of_twenty_by_default)
     tear_down(f);
 }
 
-TEST_CLAUSES("FS-25", two_filters_multiply_their_disjunctions)
+static void two_filters_multiply_their_disjunctions(void **state)
 {
     static const struct {
         uint32_t ops[2];
@@ -405,6 +413,7 @@ TEST_CLAUSES("FS-25", two_filters_multiply_their_disjunctions)
         {{FIRESTORE_ARRAY_CONTAINS_ANY, FIRESTORE_ARRAY_CONTAINS_ANY}, 1, PORT_INVALID_ARGUMENT},
     };
     struct fixture *f = set_up();
+    (void)state;
     const struct port_list six =
         LIST(INTEGER(1), INTEGER(2), INTEGER(3), INTEGER(4), INTEGER(5), INTEGER(6));
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -427,9 +436,10 @@ TEST_CLAUSES("FS-25", two_filters_multiply_their_disjunctions)
 }
 
 /* As the clients ask for all that lies in or below a collection. */
-UNIT_TEST(numeric_ids_bound_a_recursive_query)
+static void numeric_ids_bound_a_recursive_query(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     const struct firestore_value bounds[] = {
         {.reference_value = NAME("c/__id-9223372036854775808__"), .has_reference_value = true},
         {.reference_value = NAME("c\0/__id-9223372036854775808__"), .has_reference_value = true}};
@@ -448,9 +458,10 @@ UNIT_TEST(numeric_ids_bound_a_recursive_query)
     tear_down(f);
 }
 
-TEST_CLAUSES("FS-10", a_read_only_transaction_has_a_snapshot_and_no_locks)
+static void a_read_only_transaction_has_a_snapshot_and_no_locks(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     assert_int_equal(write_one(f, SET("c/a", 1)), PORT_OK);
     const struct firestore_read_only mode = {0};
     const struct bytes id =
@@ -465,9 +476,10 @@ TEST_CLAUSES("FS-10", a_read_only_transaction_has_a_snapshot_and_no_locks)
 
 /* --- transactions ------------------------------------------------------------------------------ */
 
-TEST_CLAUSES("FS-13 FS-18 FS-19", the_older_transaction_wins_and_a_retry_keeps_its_place)
+static void the_older_transaction_wins_and_a_retry_keeps_its_place(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     const struct bytes older = begin(f, NO_TRANSACTION);
     const struct bytes younger = begin(f, NO_TRANSACTION);
     assert_int_equal(get(f, older, NAME("c/a")), PORT_NOT_FOUND);
@@ -488,9 +500,10 @@ TEST_CLAUSES("FS-13 FS-18 FS-19", the_older_transaction_wins_and_a_retry_keeps_i
     tear_down(f);
 }
 
-TEST_CLAUSES("FS-17", a_write_waits_for_a_lock_until_its_deadline_or_that_of_the_lock)
+static void a_write_waits_for_a_lock_until_its_deadline_or_that_of_the_lock(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     const struct bytes holder = begin(f, NO_TRANSACTION);
     assert_query(f, holder, ABOVE(5), "");
     assert_int_equal(write_one(f, SET("c/a", 5)), PORT_OK);
@@ -511,9 +524,10 @@ TEST_CLAUSES("FS-17", a_write_waits_for_a_lock_until_its_deadline_or_that_of_the
     tear_down(f);
 }
 
-TEST_CLAUSES("FS-15", transactions_expire_when_idle_or_old)
+static void transactions_expire_when_idle_or_old(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     const struct bytes idle = begin(f, NO_TRANSACTION);
     const struct bytes busy = begin(f, NO_TRANSACTION);
     for (uint32_t i = 0; i < 5; i++) {
@@ -526,9 +540,10 @@ TEST_CLAUSES("FS-15", transactions_expire_when_idle_or_old)
     tear_down(f);
 }
 
-TEST_CLAUSES("FS-14 FS-16", a_commit_may_meet_contention_or_find_its_transaction_expired)
+static void a_commit_may_meet_contention_or_find_its_transaction_expired(void **state)
 {
     struct fixture *f = set_up();
+    (void)state;
     struct testkit_pin *pin = testkit_pin(f->kit, "firestore.commit", "aborted");
     assert_int_equal(write_one(f, SET("c/a", 1)), PORT_ABORTED);
     assert_int_equal(commit(f, begin(f, NO_TRANSACTION), LIST(SET("c/a", 1))), PORT_ABORTED);
@@ -540,8 +555,27 @@ TEST_CLAUSES("FS-14 FS-16", a_commit_may_meet_contention_or_find_its_transaction
     tear_down(f);
 }
 
-UNIT_TEST(tables_are_consistent)
+static void tables_are_consistent(void **state)
 {
+    (void)state;
     testkit_check_tables(&firestore_model, 0x1e00, 0x1eff);
     testkit_check_profiles(&firestore_model);
 }
+
+TEST_MAIN(firestore,
+          TEST_CLAUSES("FS-01 FS-03 FS-05", a_commit_applies_in_order_or_not_at_all),
+          TEST_CLAUSES("FS-02 FS-04", the_journal_has_the_document_after_masks_and_transforms),
+          TEST_CLAUSES("FS-06", each_create_without_an_id_makes_a_document),
+          TEST_CLAUSES("FS-07", names_depths_and_sizes_are_limited),
+          TEST_CLAUSES("FS-08 FS-09 FS-20", the_writes_of_a_batch_fail_one_by_one),
+          TEST_CLAUSES("FS-11 FS-12 FS-22", queries_sort_by_their_inequality_and_aggregate),
+          TEST_CLAUSES("FS-10", a_read_only_transaction_has_a_snapshot_and_no_locks),
+          TEST_CLAUSES("FS-13 FS-18 FS-19", the_older_transaction_wins_and_a_retry_keeps_its_place),
+          TEST_CLAUSES("FS-17", a_write_waits_for_a_lock_until_its_deadline_or_that_of_the_lock),
+          TEST_CLAUSES("FS-15", transactions_expire_when_idle_or_old),
+          TEST_CLAUSES("FS-14 FS-16", a_commit_may_meet_contention_or_find_its_transaction_expired),
+          TEST_CLAUSES("FS-23", a_document_is_limited_by_storage_size_and_index_entries),
+          TEST_CLAUSES("FS-24", a_list_has_pages_of_twenty_by_default),
+          TEST_CLAUSES("FS-25", two_filters_multiply_their_disjunctions),
+          TEST(numeric_ids_bound_a_recursive_query),
+          TEST(tables_are_consistent))

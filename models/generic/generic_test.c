@@ -28,9 +28,10 @@ static enum port_code put(struct testkit *kit, const char *value, const char *de
 }
 
 /* Goal: OK means stored, with the value as it was put. Method: compare the entry's digest. */
-TEST_CLAUSES("GD-01", gd_01_a_put_that_is_ok_is_stored)
+static void gd_01_a_put_that_is_ok_is_stored(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     assert_int_equal(put(kit, "letter", "letters"), PORT_OK);
     const struct journal_entry *entry = testkit_last(kit, WORLD_CREATED);
     assert_int_equal(entry->value, digest_bytes(BYTES_LITERAL("letter")));
@@ -42,9 +43,10 @@ TEST_CLAUSES("GD-01", gd_01_a_put_that_is_ok_is_stored)
 }
 
 /* Goal: nothing is compared. Method: the same Put twice makes two entries. */
-TEST_CLAUSES("GD-02", gd_02_a_repeated_put_makes_a_second_entry)
+static void gd_02_a_repeated_put_makes_a_second_entry(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     assert_int_equal(put(kit, "letter", ""), PORT_OK);
     assert_int_equal(put(kit, "letter", ""), PORT_OK);
     assert_int_equal(testkit_count(kit, WORLD_CREATED, TESTKIT_ANY_CODE), 2);
@@ -54,9 +56,10 @@ TEST_CLAUSES("GD-02", gd_02_a_repeated_put_makes_a_second_entry)
 
 /* Goal: readers see an entry at once and for good. Method: look at the entries, also after the
  * heal. */
-TEST_CLAUSES("GD-03", gd_03_entries_are_visible_at_once_and_stay)
+static void gd_03_entries_are_visible_at_once_and_stay(void **state)
 {
     struct testkit *kit = start();
+    (void)state;
     assert_int_equal(put(kit, "letter", "letters"), PORT_OK);
     testkit_run_for(kit, DAYS(40));
     testkit_heal(kit);
@@ -68,8 +71,9 @@ TEST_CLAUSES("GD-03", gd_03_entries_are_visible_at_once_and_stay)
 
 /* Goal: a caller that times out knows nothing. Method: the menu has a timeout with and one without
  * effect. */
-TEST_CLAUSES("GD-04", gd_04_a_timeout_says_nothing)
+static void gd_04_a_timeout_says_nothing(void **state)
 {
+    (void)state;
     clause_check_fate(
         &generic_model, &generic_put_method, "request_lost", FATE_REQUEST_LOST, PORT_OK);
     clause_check_fate(
@@ -77,17 +81,19 @@ TEST_CLAUSES("GD-04", gd_04_a_timeout_says_nothing)
 }
 
 /* Goal: the tables agree. Method: walk them. */
-UNIT_TEST(tables_agree)
+static void tables_agree(void **state)
 {
+    (void)state;
     testkit_check_tables(&generic_model, 0x1500, 0x15ff);
 }
 
 /* Goal: equal histories have equal digests, others do not. Method: two runs that differ by a
  * value. */
-UNIT_TEST(digest_covers_what_was_stored)
+static void digest_covers_what_was_stored(void **state)
 {
     struct testkit *a = start();
     struct testkit *b = start();
+    (void)state;
     (void)put(a, "one", "");
     (void)put(b, "one", "");
     assert_true(generic_model.digest(a->state) == generic_model.digest(b->state));
@@ -97,3 +103,11 @@ UNIT_TEST(digest_covers_what_was_stored)
     testkit_close(a);
     testkit_close(b);
 }
+
+TEST_MAIN(generic,
+          TEST_CLAUSES("GD-01", gd_01_a_put_that_is_ok_is_stored),
+          TEST_CLAUSES("GD-02", gd_02_a_repeated_put_makes_a_second_entry),
+          TEST_CLAUSES("GD-03", gd_03_entries_are_visible_at_once_and_stay),
+          TEST_CLAUSES("GD-04", gd_04_a_timeout_says_nothing),
+          TEST(tables_agree),
+          TEST(digest_covers_what_was_stored))

@@ -77,8 +77,9 @@ static uint32_t stored(const struct testkit *kit)
 static const char *const three[] = {"k 1 one", "k 2 two", "l 1 three"};
 
 /* Goal: OK means stored, in order. Method: a batch, and its last entry. */
-TEST_CLAUSES("GK-01", gk_01_an_entry_that_is_ok_is_stored)
+static void gk_01_an_entry_that_is_ok_is_stored(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(append(kit, three, 3), PORT_OK);
     for (uint32_t i = 0; i < 3; i++) {
@@ -96,8 +97,9 @@ TEST_CLAUSES("GK-01", gk_01_an_entry_that_is_ok_is_stored)
 
 /* Goal: an id counts once, under its key. Method: the same id again, with another value, under another
  * key. */
-TEST_CLAUSES("GK-02", gk_02_a_known_id_has_no_effect)
+static void gk_02_a_known_id_has_no_effect(void **state)
 {
+    (void)state;
     static const char *const again[] = {"k 1 other", "m 1 one"};
     struct testkit *kit = start();
     assert_int_equal(append(kit, three, 1), PORT_OK);
@@ -109,8 +111,9 @@ TEST_CLAUSES("GK-02", gk_02_a_known_id_has_no_effect)
 }
 
 /* Goal: a batch stops at what fails. Method: refuse the first, the middle one, none. */
-TEST_CLAUSES("GK-03", gk_03_a_batch_stops_at_the_first_failure)
+static void gk_03_a_batch_stops_at_the_first_failure(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     struct testkit_pin *pin = testkit_pin(kit, "keyed.batch", "middle_refused");
     assert_int_equal(append(kit, three, 3), PORT_OK);
@@ -129,8 +132,9 @@ TEST_CLAUSES("GK-03", gk_03_a_batch_stops_at_the_first_failure)
 }
 
 /* Goal: no verdict says nothing. Method: an answer that is cut with all applied, and with half. */
-TEST_CLAUSES("GK-04", gk_04_an_entry_without_a_verdict_may_be_stored)
+static void gk_04_an_entry_without_a_verdict_may_be_stored(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     struct testkit_pin *pin = testkit_pin(kit, "keyed.batch", "cut");
     assert_int_equal(append(kit, three, 2), PORT_OK);
@@ -146,8 +150,9 @@ TEST_CLAUSES("GK-04", gk_04_an_entry_without_a_verdict_may_be_stored)
 }
 
 /* Goal: order within a batch is a freedom only where the option says so. Method: both settings. */
-TEST_CLAUSES("GK-05", gk_05_any_order_is_by_option)
+static void gk_05_any_order_is_by_option(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     struct testkit_pin *pin = testkit_pin(kit, "keyed.batch", "reversed");
     assert_int_equal(append(kit, three, 3), PORT_OK);
@@ -170,8 +175,9 @@ TEST_CLAUSES("GK-05", gk_05_any_order_is_by_option)
 }
 
 /* Goal: a bad entry is named or hidden, by option. Method: the same batch with both settings. */
-TEST_CLAUSES("GK-06", gk_06_a_bad_entry_is_refused_alone_or_with_its_batch)
+static void gk_06_a_bad_entry_is_refused_alone_or_with_its_batch(void **state)
 {
+    (void)state;
     static const char *const bad[] = {"k 1 one", "k 2 -", "k 3 three"};
     struct testkit *kit = start();
     assert_int_equal(append(kit, bad, 3), PORT_OK);
@@ -190,8 +196,9 @@ TEST_CLAUSES("GK-06", gk_06_a_bad_entry_is_refused_alone_or_with_its_batch)
 }
 
 /* Goal: a caller that times out knows nothing. Method: the menu has all three kinds of a timeout. */
-TEST_CLAUSES("GK-07", gk_07_a_timeout_says_nothing)
+static void gk_07_a_timeout_says_nothing(void **state)
 {
+    (void)state;
     clause_check_fate(
         &keyed_model, &keyed_append_method, "request_lost", FATE_REQUEST_LOST, PORT_OK);
     clause_check_fate(&keyed_model, &keyed_append_method, "answer_lost", FATE_ANSWER_LOST, PORT_OK);
@@ -200,8 +207,9 @@ TEST_CLAUSES("GK-07", gk_07_a_timeout_says_nothing)
 }
 
 /* Goal: ids are forgotten at their time only. Method: look on either side of the instant. */
-TEST_CLAUSES("GK-08", gk_08_an_id_is_forgotten_after_its_window)
+static void gk_08_an_id_is_forgotten_after_its_window(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with(0, 0, ID_WINDOW);
     testkit_init(kit);
     assert_int_equal(append(kit, three, 1), PORT_OK);
@@ -221,15 +229,17 @@ TEST_CLAUSES("GK-08", gk_08_an_id_is_forgotten_after_its_window)
 }
 
 /* Goal: the tables agree. Method: walk them. */
-UNIT_TEST(tables_agree)
+static void tables_agree(void **state)
 {
+    (void)state;
     testkit_check_tables(&keyed_model, 0x1700, 0x17ff);
     testkit_check_profiles(&keyed_model);
 }
 
 /* Goal: equal histories have equal digests, others do not. Method: two runs that differ by a value. */
-UNIT_TEST(digest_covers_what_was_stored)
+static void digest_covers_what_was_stored(void **state)
 {
+    (void)state;
     static const char *const other[] = {"k 2 else"};
     struct testkit *a = start();
     struct testkit *b = start();
@@ -242,3 +252,15 @@ UNIT_TEST(digest_covers_what_was_stored)
     testkit_close(a);
     testkit_close(b);
 }
+
+TEST_MAIN(keyed,
+          TEST_CLAUSES("GK-01", gk_01_an_entry_that_is_ok_is_stored),
+          TEST_CLAUSES("GK-02", gk_02_a_known_id_has_no_effect),
+          TEST_CLAUSES("GK-03", gk_03_a_batch_stops_at_the_first_failure),
+          TEST_CLAUSES("GK-04", gk_04_an_entry_without_a_verdict_may_be_stored),
+          TEST_CLAUSES("GK-05", gk_05_any_order_is_by_option),
+          TEST_CLAUSES("GK-06", gk_06_a_bad_entry_is_refused_alone_or_with_its_batch),
+          TEST_CLAUSES("GK-07", gk_07_a_timeout_says_nothing),
+          TEST_CLAUSES("GK-08", gk_08_an_id_is_forgotten_after_its_window),
+          TEST(tables_agree),
+          TEST(digest_covers_what_was_stored))

@@ -90,8 +90,9 @@ static uint32_t visible(const struct testkit *kit)
 }
 
 /* Goal: what is staged is held and not seen. Method: stage, look, commit, look. */
-TEST_CLAUSES("GT-01", gt_01_staged_rows_are_not_visible)
+static void gt_01_staged_rows_are_not_visible(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(stage(kit, "a", 0, "one", 1), PORT_OK);
     const struct table_stage_result *staged = kit->payload;
@@ -108,8 +109,9 @@ TEST_CLAUSES("GT-01", gt_01_staged_rows_are_not_visible)
 }
 
 /* Goal: an offset tells a repeated call from a gap. Method: offsets below, at and above the end. */
-TEST_CLAUSES("GT-02", gt_02_offsets_are_compared_with_the_count)
+static void gt_02_offsets_are_compared_with_the_count(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(stage(kit, "a", 1, "one", 1), PORT_NOT_FOUND);
     assert_int_equal(stage(kit, "a", 0, "one", 2), PORT_OK);
@@ -125,8 +127,9 @@ TEST_CLAUSES("GT-02", gt_02_offsets_are_compared_with_the_count)
 }
 
 /* Goal: a commit is whole. Method: two units at one instant; one of two that is not there. */
-TEST_CLAUSES("GT-03", gt_03_a_commit_is_whole)
+static void gt_03_a_commit_is_whole(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(stage(kit, "a", 0, "one", 1), PORT_OK);
     assert_int_equal(stage(kit, "b", 0, "two", 2), PORT_OK);
@@ -142,8 +145,9 @@ TEST_CLAUSES("GT-03", gt_03_a_commit_is_whole)
 
 /* Goal: without a condition nothing protects from a second commit. Method: the same twice, with a row
  * that came between. */
-TEST_CLAUSES("GT-04", gt_04_a_plain_commit_compares_nothing)
+static void gt_04_a_plain_commit_compares_nothing(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(stage(kit, "a", 0, "one", 1), PORT_OK);
     assert_int_equal(commit(kit, "a", 2, false, false), PORT_OK);
@@ -155,8 +159,9 @@ TEST_CLAUSES("GT-04", gt_04_a_plain_commit_compares_nothing)
 
 /* Goal: a commit on condition of freshness has one effect. Method: the same twice, and in company of a
  * fresh unit. */
-TEST_CLAUSES("GT-05", gt_05_a_known_unit_is_refused)
+static void gt_05_a_known_unit_is_refused(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(stage(kit, "a", 0, "one", 1), PORT_OK);
     assert_int_equal(stage(kit, "b", 0, "two", 1), PORT_OK);
@@ -170,8 +175,9 @@ TEST_CLAUSES("GT-05", gt_05_a_known_unit_is_refused)
 }
 
 /* Goal: the marker orders the commits of an application that ask for it. Method: above, at and below. */
-TEST_CLAUSES("GT-06", gt_06_the_marker_is_compared_when_asked)
+static void gt_06_the_marker_is_compared_when_asked(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(stage(kit, "a", 0, "one", 1), PORT_OK);
     assert_int_equal(stage(kit, "b", 0, "two", 1), PORT_OK);
@@ -188,8 +194,9 @@ TEST_CLAUSES("GT-06", gt_06_the_marker_is_compared_when_asked)
 
 /* Goal: a unit that is not there is told from one that was committed. Method: commit what never was,
  * and what was committed and has gone. */
-TEST_CLAUSES("GT-07", gt_07_a_unit_that_is_not_there_is_not_found)
+static void gt_07_a_unit_that_is_not_there_is_not_found(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(commit(kit, "a", 1, true, false), PORT_NOT_FOUND);
     assert_int_equal(commit(kit, "", 1, true, false), PORT_INVALID_ARGUMENT);
@@ -204,8 +211,9 @@ TEST_CLAUSES("GT-07", gt_07_a_unit_that_is_not_there_is_not_found)
 
 /* Goal: a discard is of what it names. Method: one of two units, and one that is not there; then use
  * its id again. */
-TEST_CLAUSES("GT-08", gt_08_a_discarded_unit_is_gone_and_its_id_free)
+static void gt_08_a_discarded_unit_is_gone_and_its_id_free(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(stage(kit, "a", 0, "one", 2), PORT_OK);
     assert_int_equal(stage(kit, "b", 0, "two", 1), PORT_OK);
@@ -221,8 +229,9 @@ TEST_CLAUSES("GT-08", gt_08_a_discarded_unit_is_gone_and_its_id_free)
 
 /* Goal: a unit lives for its time, one that took its id for its own. Method: look on either side of
  * both instants. */
-TEST_CLAUSES("GT-09", gt_09_a_unit_expires)
+static void gt_09_a_unit_expires(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(stage(kit, "a", 0, "one", 1), PORT_OK);
     testkit_run_for(kit, UNIT_TTL / 2);
@@ -240,8 +249,9 @@ TEST_CLAUSES("GT-09", gt_09_a_unit_expires)
 }
 
 /* Goal: the history forgets, the marker does not. Method: look on either side of the instant. */
-TEST_CLAUSES("GT-10", gt_10_the_history_forgets)
+static void gt_10_the_history_forgets(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(stage(kit, "a", 0, "one", 1), PORT_OK);
     assert_int_equal(commit(kit, "a", 7, true, false), PORT_OK);
@@ -257,8 +267,9 @@ TEST_CLAUSES("GT-10", gt_10_the_history_forgets)
 }
 
 /* Goal: a read names what was committed. Method: two of three. */
-TEST_CLAUSES("GT-11", gt_11_a_read_says_what_is_committed)
+static void gt_11_a_read_says_what_is_committed(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(stage(kit, "a", 0, "one", 1), PORT_OK);
     assert_int_equal(stage(kit, "b", 0, "two", 1), PORT_OK);
@@ -274,8 +285,9 @@ TEST_CLAUSES("GT-11", gt_11_a_read_says_what_is_committed)
 
 /* Goal: a caller that times out knows nothing. Method: the menus of what changes something have all
  * three kinds of a timeout, and a refusal. */
-TEST_CLAUSES("GT-12", gt_12_a_timeout_says_nothing)
+static void gt_12_a_timeout_says_nothing(void **state)
 {
+    (void)state;
     assert_int_equal(table_model.fate_count, 4);
     for (size_t m = 0; m < table_model.fate_count; m++) {
         const struct fate_menu *menu = &table_model.fates[m];
@@ -292,16 +304,18 @@ TEST_CLAUSES("GT-12", gt_12_a_timeout_says_nothing)
 }
 
 /* Goal: the tables agree. Method: walk them. */
-UNIT_TEST(tables_agree)
+static void tables_agree(void **state)
 {
+    (void)state;
     testkit_check_tables(&table_model, 0x1600, 0x16ff);
     testkit_check_profiles(&table_model);
 }
 
 /* Goal: equal histories have equal digests, others do not. Method: two runs that differ by a staged
  * value, a unit, a sequence. */
-UNIT_TEST(digest_covers_what_was_done)
+static void digest_covers_what_was_done(void **state)
 {
+    (void)state;
     struct testkit *a = start();
     struct testkit *b = start();
     (void)stage(a, "a", 0, "one", 1);
@@ -315,3 +329,19 @@ UNIT_TEST(digest_covers_what_was_done)
     testkit_close(a);
     testkit_close(b);
 }
+
+TEST_MAIN(table,
+          TEST_CLAUSES("GT-01", gt_01_staged_rows_are_not_visible),
+          TEST_CLAUSES("GT-02", gt_02_offsets_are_compared_with_the_count),
+          TEST_CLAUSES("GT-03", gt_03_a_commit_is_whole),
+          TEST_CLAUSES("GT-04", gt_04_a_plain_commit_compares_nothing),
+          TEST_CLAUSES("GT-05", gt_05_a_known_unit_is_refused),
+          TEST_CLAUSES("GT-06", gt_06_the_marker_is_compared_when_asked),
+          TEST_CLAUSES("GT-07", gt_07_a_unit_that_is_not_there_is_not_found),
+          TEST_CLAUSES("GT-08", gt_08_a_discarded_unit_is_gone_and_its_id_free),
+          TEST_CLAUSES("GT-09", gt_09_a_unit_expires),
+          TEST_CLAUSES("GT-10", gt_10_the_history_forgets),
+          TEST_CLAUSES("GT-11", gt_11_a_read_says_what_is_committed),
+          TEST_CLAUSES("GT-12", gt_12_a_timeout_says_nothing),
+          TEST(tables_agree),
+          TEST(digest_covers_what_was_done))

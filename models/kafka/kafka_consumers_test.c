@@ -101,8 +101,9 @@ static uint32_t commit(struct testkit *kit, const struct consumer *consumer, int
     return call(kit, &kafka_commit_method, &request);
 }
 
-TEST_CLAUSES("KP-26 KP-27 KP-28 KP-30", a_partition_moves_only_when_its_owner_has_given_it_up)
+static void a_partition_moves_only_when_its_owner_has_given_it_up(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kafka();
     struct consumer a = consumer_named("a");
     struct consumer b = consumer_named("b");
@@ -120,8 +121,9 @@ TEST_CLAUSES("KP-26 KP-27 KP-28 KP-30", a_partition_moves_only_when_its_owner_ha
     testkit_close(kit);
 }
 
-TEST_CLAUSES("KP-29", a_silent_or_slow_member_is_removed)
+static void a_silent_or_slow_member_is_removed(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kafka();
     struct consumer a = consumer_named("a");
     struct consumer b = consumer_named("b");
@@ -140,8 +142,9 @@ TEST_CLAUSES("KP-29", a_silent_or_slow_member_is_removed)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("KP-31", a_static_member_must_leave_before_its_successor_joins)
+static void a_static_member_must_leave_before_its_successor_joins(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kafka();
     struct consumer a = consumer_named("a");
     struct consumer b = consumer_named("b");
@@ -155,8 +158,9 @@ TEST_CLAUSES("KP-31", a_static_member_must_leave_before_its_successor_joins)
 }
 
 /* A worker that joins two topics by their partitions must ask for that. */
-UNIT_TEST(only_the_range_assignor_keeps_equal_partitions_together)
+static void only_the_range_assignor_keeps_equal_partitions_together(void **state)
 {
+    (void)state;
     for (int asks = 0; asks <= 1; asks++) {
         struct testkit *kit = open_kafka();
         struct consumer a = {"a", "", asks ? "range" : "", 2, 0, 0};
@@ -168,8 +172,9 @@ UNIT_TEST(only_the_range_assignor_keeps_equal_partitions_together)
     }
 }
 
-UNIT_TEST(an_injected_rebalance_takes_partitions_away_for_a_while)
+static void an_injected_rebalance_takes_partitions_away_for_a_while(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kafka();
     struct consumer a = consumer_named("a");
     expect(kit, &a, 1, ALL);
@@ -182,3 +187,11 @@ UNIT_TEST(an_injected_rebalance_takes_partitions_away_for_a_while)
     expect(kit, &a, 3, ALL);
     testkit_close(kit);
 }
+
+TEST_MAIN(kafka_consumers,
+          TEST_CLAUSES("KP-26 KP-27 KP-28 KP-30",
+                       a_partition_moves_only_when_its_owner_has_given_it_up),
+          TEST_CLAUSES("KP-29", a_silent_or_slow_member_is_removed),
+          TEST_CLAUSES("KP-31", a_static_member_must_leave_before_its_successor_joins),
+          TEST(only_the_range_assignor_keeps_equal_partitions_together),
+          TEST(an_injected_rebalance_takes_partitions_away_for_a_while))

@@ -111,8 +111,9 @@ static void settle_first(struct fixture *f)
     assert_bytes_equal(f->consumers[0].response->assignment, BYTES_LITERAL("all"));
 }
 
-TEST_CLAUSES("KP-15 KP-17", a_rebalance_waits_for_all_and_fences_old_commits)
+static void a_rebalance_waits_for_all_and_fences_old_commits(void **state)
 {
+    (void)state;
     struct fixture f;
     open_fixture(&f);
     assert_int_equal(committed(&f), -1);
@@ -135,8 +136,9 @@ TEST_CLAUSES("KP-15 KP-17", a_rebalance_waits_for_all_and_fences_old_commits)
     testkit_close(f.kit);
 }
 
-TEST_CLAUSES("KP-16", a_member_is_removed_after_its_session_or_the_rebalance_timeout)
+static void a_member_is_removed_after_its_session_or_the_rebalance_timeout(void **state)
 {
+    (void)state;
     for (uint32_t beats = 0; beats < 2; beats++) {
         struct fixture f;
         open_fixture(&f);
@@ -153,8 +155,9 @@ TEST_CLAUSES("KP-16", a_member_is_removed_after_its_session_or_the_rebalance_tim
     }
 }
 
-TEST_CLAUSES("KP-18", a_static_member_replaces_its_predecessor)
+static void a_static_member_replaces_its_predecessor(void **state)
 {
+    (void)state;
     struct fixture f;
     open_fixture(&f);
     f.consumers[0].request.instance_id = f.consumers[1].request.instance_id = BYTES_LITERAL("pod");
@@ -167,8 +170,9 @@ TEST_CLAUSES("KP-18", a_static_member_replaces_its_predecessor)
     testkit_close(f.kit);
 }
 
-TEST_CLAUSES("KP-25", a_new_member_may_sort_before_or_after_the_others)
+static void a_new_member_may_sort_before_or_after_the_others(void **state)
 {
+    (void)state;
     for (int is_first = 0; is_first <= 1; is_first++) {
         struct fixture f;
         open_fixture(&f);
@@ -184,8 +188,9 @@ TEST_CLAUSES("KP-25", a_new_member_may_sort_before_or_after_the_others)
     }
 }
 
-TEST_CLAUSES("KP-19", a_failed_commit_may_have_been_stored)
+static void a_failed_commit_may_have_been_stored(void **state)
 {
+    (void)state;
     static const struct {
         const char *outcome;
         uint32_t error;
@@ -208,3 +213,10 @@ TEST_CLAUSES("KP-19", a_failed_commit_may_have_been_stored)
         testkit_close(f.kit);
     }
 }
+
+TEST_MAIN(kafka_groups,
+          TEST_CLAUSES("KP-15 KP-17", a_rebalance_waits_for_all_and_fences_old_commits),
+          TEST_CLAUSES("KP-16", a_member_is_removed_after_its_session_or_the_rebalance_timeout),
+          TEST_CLAUSES("KP-18", a_static_member_replaces_its_predecessor),
+          TEST_CLAUSES("KP-25", a_new_member_may_sort_before_or_after_the_others),
+          TEST_CLAUSES("KP-19", a_failed_commit_may_have_been_stored))

@@ -82,8 +82,9 @@ static const struct kafka_result *read_from(struct testkit *kit,
     return result_at(kit, 0);
 }
 
-TEST_CLAUSES("KP-02 KP-03", a_leader_fails_before_or_after_the_append)
+static void a_leader_fails_before_or_after_the_append(void **state)
 {
+    (void)state;
     static const struct {
         const char *outcome;
         uint32_t error;
@@ -107,8 +108,9 @@ TEST_CLAUSES("KP-02 KP-03", a_leader_fails_before_or_after_the_append)
     }
 }
 
-TEST_CLAUSES("KP-11", only_acks_all_keeps_a_batch_from_being_lost)
+static void only_acks_all_keeps_a_batch_from_being_lost(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kafka();
     (void)testkit_pin(kit, "kafka.replication", "lost_with_leader");
     for (int32_t acks = 1; acks >= -1; acks--) {
@@ -121,8 +123,9 @@ TEST_CLAUSES("KP-11", only_acks_all_keeps_a_batch_from_being_lost)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("KP-12", a_forgotten_producer_can_store_a_batch_twice)
+static void a_forgotten_producer_can_store_a_batch_twice(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&kafka_model, PROFILE_ADVERSARY);
     testkit_init(kit);
     const struct kafka_batch second = {.producer_id = 9, .sequence = 1};
@@ -135,8 +138,9 @@ TEST_CLAUSES("KP-12", a_forgotten_producer_can_store_a_batch_twice)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("KP-04", a_bad_batch_is_refused_for_good)
+static void a_bad_batch_is_refused_for_good(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kafka();
     assert_int_equal(produce(kit, (struct kafka_batch){.wire_bytes = 1048589}), 10);
     assert_int_equal(produce(kit, (struct kafka_batch){.error = BROKER_CORRUPT_MESSAGE}), 2);
@@ -150,8 +154,9 @@ TEST_CLAUSES("KP-04", a_bad_batch_is_refused_for_good)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("KP-05", a_commit_that_failed_may_have_been_decided)
+static void a_commit_that_failed_may_have_been_decided(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kafka();
     begin(kit);
     struct testkit_pin *pin = testkit_pin(kit, "kafka.coordinator", "load_in_progress");
@@ -164,8 +169,9 @@ TEST_CLAUSES("KP-05", a_commit_that_failed_may_have_been_decided)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("KP-06 KP-07", fetch_stops_at_an_open_transaction_and_lists_aborted_ones)
+static void fetch_stops_at_an_open_transaction_and_lists_aborted_ones(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kafka();
     assert_int_equal(produce(kit, (struct kafka_batch){0}), BROKER_NONE);
     begin(kit);
@@ -192,8 +198,9 @@ TEST_CLAUSES("KP-06 KP-07", fetch_stops_at_an_open_transaction_and_lists_aborted
     testkit_close(kit);
 }
 
-TEST_CLAUSES("KP-08", partitions_are_added_together_or_not_at_all)
+static void partitions_are_added_together_or_not_at_all(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kafka();
     begin(kit);
     const struct kafka_add_partitions_request add = {ID, 1, 0, LIST(AT(1), AT(3))};
@@ -213,8 +220,9 @@ static uint32_t count_listed(struct testkit *kit, const char *state, uint64_t id
     return ((const struct kafka_list_response *)kit->payload)->transactions.count;
 }
 
-TEST_CLAUSES("KP-09 KP-10", open_transactions_can_be_found_from_their_topic)
+static void open_transactions_can_be_found_from_their_topic(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kafka();
     begin(kit);
     assert_int_equal(read_from(kit, &kafka_describe_producers_method, false, 0)->producers.count,
@@ -234,8 +242,9 @@ TEST_CLAUSES("KP-09 KP-10", open_transactions_can_be_found_from_their_topic)
     testkit_close(kit);
 }
 
-UNIT_TEST(a_delayed_init_fences_unless_inits_are_ordered)
+static void a_delayed_init_fences_unless_inits_are_ordered(void **state)
 {
+    (void)state;
     const struct broker_init_request init = {.transactional_id = ID, .timeout_ms = 60000};
     for (uint64_t is_ordered = 0; is_ordered <= 1; is_ordered++) {
         struct testkit *kit = open_kafka();
@@ -249,8 +258,9 @@ UNIT_TEST(a_delayed_init_fences_unless_inits_are_ordered)
     }
 }
 
-UNIT_TEST(a_floor_lengthens_a_short_timeout)
+static void a_floor_lengthens_a_short_timeout(void **state)
 {
+    (void)state;
     for (nanos floor = 0; floor <= MINUTES(3); floor += MINUTES(3)) {
         struct testkit *kit = open_kafka();
         testkit_option(kit, "transaction_timeout_floor", floor);
@@ -269,8 +279,9 @@ static bool lacks_leader(struct testkit *kit)
     return ((const struct kafka_topic *)response->topics.items[0])->has_leaderless;
 }
 
-TEST_CLAUSES("KP-13", a_partition_has_no_leader_for_a_while)
+static void a_partition_has_no_leader_for_a_while(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kafka();
     testkit_option(kit, "leaderless_for", MINUTES(1));
     (void)testkit_pin(kit, "kafka.leader", "no_leader");
@@ -285,8 +296,9 @@ TEST_CLAUSES("KP-13", a_partition_has_no_leader_for_a_while)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("KP-14", a_compacted_topic_needs_keys)
+static void a_compacted_topic_needs_keys(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&kafka_model, PROFILE_DOCUMENTED);
     testkit_option(kit, "compacted", 1);
     testkit_init(kit);
@@ -294,14 +306,16 @@ TEST_CLAUSES("KP-14", a_compacted_topic_needs_keys)
     testkit_close(kit);
 }
 
-UNIT_TEST(tables_agree)
+static void tables_agree(void **state)
 {
+    (void)state;
     testkit_check_tables(&kafka_model, 0x2b00, 0x2bff);
     testkit_check_profiles(&kafka_model);
 }
 
-TEST_CLAUSES("KP-01", a_closed_connection_leaves_the_outcome_unknown)
+static void a_closed_connection_leaves_the_outcome_unknown(void **state)
 {
+    (void)state;
     clause_check_fate(&kafka_model, &kafka_end_method, "request_lost", FATE_REQUEST_LOST, PORT_OK);
     clause_check_fate(&kafka_model, &kafka_end_method, "answer_lost", FATE_ANSWER_LOST, PORT_OK);
 }
@@ -317,8 +331,9 @@ administer(struct testkit *kit, const struct port_method *method, struct kafka_a
     return ((const struct kafka_admin_response *)kit->payload)->items.items[0];
 }
 
-TEST_CLAUSES("KP-20 KP-21 KP-22", a_created_topic_has_its_partitions_and_settings)
+static void a_created_topic_has_its_partitions_and_settings(void **state)
 {
+    (void)state;
     struct testkit *kit = open_kafka();
     const struct kafka_setting limit = {.name = BYTES_LITERAL("max.message.bytes"),
                                         .value = BYTES_LITERAL("500")};
@@ -348,8 +363,9 @@ TEST_CLAUSES("KP-20 KP-21 KP-22", a_created_topic_has_its_partitions_and_setting
     testkit_close(kit);
 }
 
-TEST_CLAUSES("KP-23 KP-24", staged_offsets_count_only_when_their_transaction_commits)
+static void staged_offsets_count_only_when_their_transaction_commits(void **state)
 {
+    (void)state;
     for (int commits = 0; commits < 2; commits++) {
         struct testkit *kit = open_kafka();
         const struct kafka_partition next = {.topic = TOPIC, .offset = 7};
@@ -393,8 +409,9 @@ static uint16_t end_epoch(struct testkit *kit, uint32_t epoch, bool commit)
     return error;
 }
 
-TEST_CLAUSES("KP-32 KP-33 KP-34", with_version_2_a_late_write_cannot_join_the_next_transaction)
+static void with_version_2_a_late_write_cannot_join_the_next_transaction(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&kafka_model, PROFILE_DOCUMENTED);
     testkit_option(kit, "transaction_version", 2);
     testkit_init(kit);
@@ -414,3 +431,23 @@ TEST_CLAUSES("KP-32 KP-33 KP-34", with_version_2_a_late_write_cannot_join_the_ne
     assert_int_equal(read_from(kit, &kafka_fetch_method, true, 0)->batches.count, 2);
     testkit_close(kit);
 }
+
+TEST_MAIN(kafka,
+          TEST_CLAUSES("KP-02 KP-03", a_leader_fails_before_or_after_the_append),
+          TEST_CLAUSES("KP-04", a_bad_batch_is_refused_for_good),
+          TEST_CLAUSES("KP-05", a_commit_that_failed_may_have_been_decided),
+          TEST_CLAUSES("KP-06 KP-07", fetch_stops_at_an_open_transaction_and_lists_aborted_ones),
+          TEST_CLAUSES("KP-08", partitions_are_added_together_or_not_at_all),
+          TEST_CLAUSES("KP-09 KP-10", open_transactions_can_be_found_from_their_topic),
+          TEST_CLAUSES("KP-01", a_closed_connection_leaves_the_outcome_unknown),
+          TEST(a_delayed_init_fences_unless_inits_are_ordered),
+          TEST(a_floor_lengthens_a_short_timeout),
+          TEST_CLAUSES("KP-11", only_acks_all_keeps_a_batch_from_being_lost),
+          TEST_CLAUSES("KP-12", a_forgotten_producer_can_store_a_batch_twice),
+          TEST_CLAUSES("KP-13", a_partition_has_no_leader_for_a_while),
+          TEST_CLAUSES("KP-14", a_compacted_topic_needs_keys),
+          TEST_CLAUSES("KP-20 KP-21 KP-22", a_created_topic_has_its_partitions_and_settings),
+          TEST_CLAUSES("KP-23 KP-24", staged_offsets_count_only_when_their_transaction_commits),
+          TEST_CLAUSES("KP-32 KP-33 KP-34",
+                       with_version_2_a_late_write_cannot_join_the_next_transaction),
+          TEST(tables_agree))

@@ -55,8 +55,9 @@ static struct server start(void)
     return server;
 }
 
-TEST_CLAUSES("PG-01 PG-07 PG-08", rows_appear_at_the_commit_and_keys_are_unique)
+static void rows_appear_at_the_commit_and_keys_are_unique(void **state)
 {
+    (void)state;
     struct server server = start();
     EXPECT(0, "BEGIN; " INSERT ", (2, 2)", PORT_OK);
     EXPECT_ENTRIES(WORLD_CREATED, 0);
@@ -68,8 +69,9 @@ TEST_CLAUSES("PG-01 PG-07 PG-08", rows_appear_at_the_commit_and_keys_are_unique)
     testkit_close(server.kit);
 }
 
-TEST_CLAUSES("PG-03 PG-05", a_failed_transaction_commits_nothing)
+static void a_failed_transaction_commits_nothing(void **state)
 {
+    (void)state;
     struct server server = start();
     EXPECT(0, "BEGIN; " INSERT, PORT_OK);
     testkit_pin(server.kit, "postgres.write", "deadlock");
@@ -80,8 +82,9 @@ TEST_CLAUSES("PG-03 PG-05", a_failed_transaction_commits_nothing)
     testkit_close(server.kit);
 }
 
-TEST_CLAUSES("PG-06", a_snapshot_cannot_overwrite_a_later_commit)
+static void a_snapshot_cannot_overwrite_a_later_commit(void **state)
 {
+    (void)state;
     struct server server = start();
     EXPECT(0, INSERT, PORT_OK);
     EXPECT(1, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1", PORT_OK);
@@ -90,8 +93,9 @@ TEST_CLAUSES("PG-06", a_snapshot_cannot_overwrite_a_later_commit)
     testkit_close(server.kit);
 }
 
-TEST_CLAUSES("PG-04 PG-09 PG-10", a_prepared_transaction_keeps_its_locks_until_anyone_ends_it)
+static void a_prepared_transaction_keeps_its_locks_until_anyone_ends_it(void **state)
 {
+    (void)state;
     struct server server = start();
     EXPECT(0, "BEGIN; " INSERT "; PREPARE TRANSACTION 'x'", PORT_OK);
     EXPECT(0, INSERT, PORT_OK);
@@ -101,8 +105,9 @@ TEST_CLAUSES("PG-04 PG-09 PG-10", a_prepared_transaction_keeps_its_locks_until_a
     testkit_close(server.kit);
 }
 
-TEST_CLAUSES("PG-11", messages_after_an_error_are_discarded)
+static void messages_after_an_error_are_discarded(void **state)
 {
+    (void)state;
     struct server server = start();
     assert_int_equal(send(&server, 0, LITERAL("E\0\0\0\11\0\0\0\0\0")), PORT_INVALID_ARGUMENT);
     EXPECT(0, INSERT, PORT_OK);
@@ -113,8 +118,9 @@ TEST_CLAUSES("PG-11", messages_after_an_error_are_discarded)
     testkit_close(server.kit);
 }
 
-TEST_CLAUSES("PG-02 PG-12", a_restart_rolls_back_every_session)
+static void a_restart_rolls_back_every_session(void **state)
 {
+    (void)state;
     struct server server = start();
     EXPECT(0, "BEGIN; " INSERT, PORT_OK);
     testkit_pin(server.kit, "postgres.write", "restart");
@@ -124,8 +130,9 @@ TEST_CLAUSES("PG-02 PG-12", a_restart_rolls_back_every_session)
     testkit_close(server.kit);
 }
 
-TEST_CLAUSES("PG-13", only_an_asynchronous_commit_can_be_lost)
+static void only_an_asynchronous_commit_can_be_lost(void **state)
 {
+    (void)state;
     struct server server = start();
     testkit_pin(server.kit, "postgres.durability", "lost");
     for (uint32_t is_kept = 0; is_kept < 2; is_kept++) {
@@ -136,13 +143,15 @@ TEST_CLAUSES("PG-13", only_an_asynchronous_commit_can_be_lost)
     testkit_close(server.kit);
 }
 
-UNIT_TEST(tables_agree)
+static void tables_agree(void **state)
 {
+    (void)state;
     testkit_check_tables(&postgres_model, 0x3500, 0x35ff);
 }
 
-TEST_CLAUSES("PG-14", a_rollback_undoes_ddl)
+static void a_rollback_undoes_ddl(void **state)
 {
+    (void)state;
     struct server server = start();
     EXPECT(0, INSERT, PORT_OK);
     EXPECT(0, "BEGIN; DROP TABLE t; CREATE TABLE t (k int); CREATE TABLE u (k int)", PORT_OK);
@@ -173,8 +182,9 @@ static enum port_code insert_key(struct server *server, uint32_t size, uint32_t 
     return query(server, 0, sql);
 }
 
-TEST_CLAUSES("PG-15", keys_and_jsonb_have_limits)
+static void keys_and_jsonb_have_limits(void **state)
 {
+    (void)state;
     struct server server = start();
     EXPECT(0, "CREATE TABLE j (k json PRIMARY KEY)", PORT_NOT_FOUND);
     EXPECT(0, "CREATE TABLE u (k text PRIMARY KEY, j jsonb)", PORT_OK);
@@ -186,8 +196,9 @@ TEST_CLAUSES("PG-15", keys_and_jsonb_have_limits)
     testkit_close(server.kit);
 }
 
-UNIT_TEST(lists_of_keys_find_each_row_once)
+static void lists_of_keys_find_each_row_once(void **state)
 {
+    (void)state;
     struct server server = start();
     EXPECT(0, INSERT ", (2, 2), (3, 3), (4, 4), (5, NULL)", PORT_OK);
     EXPECT(0, "UPDATE t SET v = v + 1 WHERE k IN (1, 1.0, NULL, 9) OR k = 1 OR k = 2", PORT_OK);
@@ -199,11 +210,27 @@ UNIT_TEST(lists_of_keys_find_each_row_once)
     testkit_close(server.kit);
 }
 
-UNIT_TEST(an_asynchronous_commit_breaks_a_condition)
+static void an_asynchronous_commit_breaks_a_condition(void **state)
 {
+    (void)state;
     struct server server = start();
     EXPECT(0, "BEGIN; SET LOCAL synchronous_commit = off; " INSERT "; COMMIT", PORT_OK);
     EXPECT(0, "UPDATE t SET v = 2", PORT_OK);
     EXPECT_ENTRIES(HOST_CONTRACT, 1);
     testkit_close(server.kit);
 }
+
+TEST_MAIN(postgres_model,
+          TEST_CLAUSES("PG-14", a_rollback_undoes_ddl),
+          TEST_CLAUSES("PG-15", keys_and_jsonb_have_limits),
+          TEST(lists_of_keys_find_each_row_once),
+          TEST(an_asynchronous_commit_breaks_a_condition),
+          TEST_CLAUSES("PG-01 PG-07 PG-08", rows_appear_at_the_commit_and_keys_are_unique),
+          TEST_CLAUSES("PG-03 PG-05", a_failed_transaction_commits_nothing),
+          TEST_CLAUSES("PG-06", a_snapshot_cannot_overwrite_a_later_commit),
+          TEST_CLAUSES("PG-04 PG-09 PG-10",
+                       a_prepared_transaction_keeps_its_locks_until_anyone_ends_it),
+          TEST_CLAUSES("PG-11", messages_after_an_error_are_discarded),
+          TEST_CLAUSES("PG-02 PG-12", a_restart_rolls_back_every_session),
+          TEST_CLAUSES("PG-13", only_an_asynchronous_commit_can_be_lost),
+          TEST(tables_agree))

@@ -70,8 +70,9 @@ static enum port_code acknowledge(struct testkit *kit, struct ack_ids ids, uint3
                         &(struct pubsub_acknowledge_request){SUBSCRIPTION, {&id, 1}});
 }
 
-TEST_CLAUSES("PS-01 PS-02 PS-04", every_copy_gets_a_new_id_and_a_failure_may_store_some)
+static void every_copy_gets_a_new_id_and_a_failure_may_store_some(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(publish(kit, "", "a"), PORT_OK);
     subscribe(kit, (struct pubsub_subscription){0});
@@ -87,8 +88,9 @@ TEST_CLAUSES("PS-01 PS-02 PS-04", every_copy_gets_a_new_id_and_a_failure_may_sto
     testkit_close(kit);
 }
 
-TEST_CLAUSES("PS-03 PS-09 PS-27", one_invalid_message_rejects_the_request)
+static void one_invalid_message_rejects_the_request(void **state)
 {
+    (void)state;
     static const uint8_t text[1025];
     static const struct {
         size_t key;
@@ -126,8 +128,9 @@ TEST_CLAUSES("PS-03 PS-09 PS-27", one_invalid_message_rejects_the_request)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("PS-23", attribute_keys_of_google_are_reserved)
+static void attribute_keys_of_google_are_reserved(void **state)
 {
+    (void)state;
     static const char *const keys[] = {
         "goo", "googclient_traceparent", "GOOG", "googclient_deliveryattempt"};
     struct testkit *kit = start();
@@ -143,8 +146,9 @@ TEST_CLAUSES("PS-23", attribute_keys_of_google_are_reserved)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("PS-10 PS-12", unacknowledged_messages_return_until_retention_ends)
+static void unacknowledged_messages_return_until_retention_ends(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     subscribe(kit, (struct pubsub_subscription){0});
     assert_int_equal(publish(kit, "k", "abc"), PORT_OK);
@@ -163,8 +167,9 @@ TEST_CLAUSES("PS-10 PS-12", unacknowledged_messages_return_until_retention_ends)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("PS-05 PS-08", an_ordered_redelivery_repeats_the_rest_of_its_key)
+static void an_ordered_redelivery_repeats_the_rest_of_its_key(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     subscribe(kit, (struct pubsub_subscription){.enable_message_ordering = true});
     assert_int_equal(publish(kit, "k", "abc"), PORT_OK);
@@ -184,8 +189,9 @@ TEST_CLAUSES("PS-05 PS-08", an_ordered_redelivery_repeats_the_rest_of_its_key)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("PS-11", exactly_once_delivery_takes_only_the_newest_ack_id)
+static void exactly_once_delivery_takes_only_the_newest_ack_id(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     subscribe(kit, (struct pubsub_subscription){.enable_exactly_once_delivery = true});
     assert_int_equal(publish(kit, "", "a"), PORT_OK);
@@ -202,8 +208,9 @@ TEST_CLAUSES("PS-11", exactly_once_delivery_takes_only_the_newest_ack_id)
     testkit_close(kit);
 }
 
-UNIT_TEST(some_publish_times_are_whole_seconds_and_none_goes_back)
+static void some_publish_times_are_whole_seconds_and_none_goes_back(void **state)
 {
+    (void)state;
     for (nanos step = MS(70); step < SECONDS(5); step += MS(333)) {
         uint32_t whole_count = 0;
         nanos last = 0;
@@ -217,8 +224,9 @@ UNIT_TEST(some_publish_times_are_whole_seconds_and_none_goes_back)
     }
 }
 
-TEST_CLAUSES("PS-14 PS-22", a_recreated_topic_is_new_and_may_appear_late)
+static void a_recreated_topic_is_new_and_may_appear_late(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     const struct pubsub_topic topic = {.name = TOPIC};
     subscribe(kit, (struct pubsub_subscription){0});
@@ -239,8 +247,9 @@ TEST_CLAUSES("PS-14 PS-22", a_recreated_topic_is_new_and_may_appear_late)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("PS-24", filters_select_by_attributes)
+static void filters_select_by_attributes(void **state)
 {
+    (void)state;
     static const struct {
         const char *filter;
         enum port_code code;
@@ -287,8 +296,9 @@ TEST_CLAUSES("PS-24", filters_select_by_attributes)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("PS-25", a_stream_delivers_up_to_its_outstanding_limit)
+static void a_stream_delivers_up_to_its_outstanding_limit(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     subscribe(kit, (struct pubsub_subscription){0});
     assert_int_equal(publish(kit, "", "abc"), PORT_OK);
@@ -326,8 +336,9 @@ static struct testkit *start_for_worker(void)
     return kit;
 }
 
-UNIT_TEST(a_workers_acknowledgement_may_be_forgotten_once)
+static void a_workers_acknowledgement_may_be_forgotten_once(void **state)
 {
+    (void)state;
     for (uint32_t is_late = 0; is_late < 2; is_late++) {
         struct testkit *kit = start_for_worker();
         subscribe(kit, (struct pubsub_subscription){0});
@@ -346,8 +357,9 @@ UNIT_TEST(a_workers_acknowledgement_may_be_forgotten_once)
     }
 }
 
-TEST_CLAUSES("PS-16 PS-28", policies_space_and_number_the_attempts)
+static void policies_space_and_number_the_attempts(void **state)
 {
+    (void)state;
     struct testkit *kit = start_for_worker();
     /* The unknown field is retry_policy { maximum_backoff { seconds: 30 } }. */
     subscribe(kit,
@@ -376,8 +388,9 @@ static void hand_back(struct testkit *kit, struct ack_ids ids)
     assert_int_equal(testkit_call(kit, &pubsub_modify_ack_deadline_method, &request), PORT_OK);
 }
 
-TEST_CLAUSES("PS-10", only_a_backlog_of_hopeless_messages_rests)
+static void only_a_backlog_of_hopeless_messages_rests(void **state)
 {
+    (void)state;
     struct testkit *kit = start_for_worker();
     subscribe(kit, (struct pubsub_subscription){0});
     assert_int_equal(publish(kit, "", "a"), PORT_OK);
@@ -396,8 +409,9 @@ TEST_CLAUSES("PS-10", only_a_backlog_of_hopeless_messages_rests)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("PS-10", a_leased_message_does_not_keep_a_hopeless_one_from_resting)
+static void a_leased_message_does_not_keep_a_hopeless_one_from_resting(void **state)
 {
+    (void)state;
     struct testkit *kit = start_for_worker();
     subscribe(kit, (struct pubsub_subscription){0});
     assert_int_equal(publish(kit, "", "a"), PORT_OK);
@@ -412,8 +426,9 @@ TEST_CLAUSES("PS-10", a_leased_message_does_not_keep_a_hopeless_one_from_resting
     testkit_close(kit);
 }
 
-UNIT_TEST(each_stream_of_a_worker_has_its_own_limit)
+static void each_stream_of_a_worker_has_its_own_limit(void **state)
 {
+    (void)state;
     struct testkit *kit = start_for_worker();
     subscribe(kit, (struct pubsub_subscription){0});
     assert_int_equal(publish(kit, "", "abcde"), PORT_OK);
@@ -430,8 +445,9 @@ UNIT_TEST(each_stream_of_a_worker_has_its_own_limit)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("PS-26", lists_have_pages_and_keep_to_their_project)
+static void lists_have_pages_and_keep_to_their_project(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     static const char *const names[] = {"projects/p/topics/aaa", "projects/p2/topics/bbb"};
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
@@ -462,9 +478,29 @@ TEST_CLAUSES("PS-26", lists_have_pages_and_keep_to_their_project)
     testkit_close(kit);
 }
 
-UNIT_TEST(tables_are_consistent)
+static void tables_are_consistent(void **state)
 {
+    (void)state;
     testkit_check_tables(&pubsub_model, 0x1400, 0x147f);
     testkit_check_tables(&pubsub_dead_letter_model, 0x1480, 0x14ff);
     testkit_check_profiles(&pubsub_model);
 }
+
+TEST_MAIN(pubsub,
+          TEST_CLAUSES("PS-01 PS-02 PS-04", every_copy_gets_a_new_id_and_a_failure_may_store_some),
+          TEST_CLAUSES("PS-03 PS-09 PS-27", one_invalid_message_rejects_the_request),
+          TEST_CLAUSES("PS-23", attribute_keys_of_google_are_reserved),
+          TEST_CLAUSES("PS-10 PS-12", unacknowledged_messages_return_until_retention_ends),
+          TEST_CLAUSES("PS-05 PS-08", an_ordered_redelivery_repeats_the_rest_of_its_key),
+          TEST(some_publish_times_are_whole_seconds_and_none_goes_back),
+          TEST_CLAUSES("PS-11", exactly_once_delivery_takes_only_the_newest_ack_id),
+          TEST_CLAUSES("PS-14 PS-22", a_recreated_topic_is_new_and_may_appear_late),
+          TEST_CLAUSES("PS-24", filters_select_by_attributes),
+          TEST_CLAUSES("PS-25", a_stream_delivers_up_to_its_outstanding_limit),
+          TEST(a_workers_acknowledgement_may_be_forgotten_once),
+          TEST_CLAUSES("PS-16 PS-28", policies_space_and_number_the_attempts),
+          TEST_CLAUSES("PS-10", only_a_backlog_of_hopeless_messages_rests),
+          TEST_CLAUSES("PS-10", a_leased_message_does_not_keep_a_hopeless_one_from_resting),
+          TEST(each_stream_of_a_worker_has_its_own_limit),
+          TEST_CLAUSES("PS-26", lists_have_pages_and_keep_to_their_project),
+          TEST(tables_are_consistent))

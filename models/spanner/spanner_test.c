@@ -161,8 +161,9 @@ static void assert_batch_write(struct fixture *f, const char *text, const char *
     assert_string_equal(seen, expected);
 }
 
-TEST_CLAUSES("SP-01 SP-04 SP-12", operations_apply_in_order_or_not_at_all)
+static void operations_apply_in_order_or_not_at_all(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     assert_int_equal(commit(f, "insert t k,v 10,a -2,b 9,c; update t k,v 09,d; delete t 7"),
                      PORT_OK);
@@ -177,8 +178,9 @@ TEST_CLAUSES("SP-01 SP-04 SP-12", operations_apply_in_order_or_not_at_all)
     tear_down(f);
 }
 
-UNIT_TEST(children_need_their_parent_and_go_with_it)
+static void children_need_their_parent_and_go_with_it(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     assert_int_equal(commit(f, "insert c k,v 1,a"), PORT_NOT_FOUND);
     assert_int_equal(commit(f, "insert t k 1 2 3; insert c k,v 1,a 1,ab 2,a 3,a; insert g k,v 1,a"),
@@ -189,7 +191,7 @@ UNIT_TEST(children_need_their_parent_and_go_with_it)
     tear_down(f);
 }
 
-TEST_CLAUSES("SP-14", each_violation_has_its_code)
+static void each_violation_has_its_code(void **state)
 {
     static const struct {
         const char *mutations;
@@ -209,6 +211,7 @@ TEST_CLAUSES("SP-14", each_violation_has_its_code)
         {"insert t k,v 1", PORT_INVALID_ARGUMENT},
         {"insert t k,n 1,5 2,5; update t k,v,n 1,\xc3\xa9\xc3\xa9\xc3\xa9,9", PORT_OK},
     };
+    (void)state;
     struct fixture *f = set_up();
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         assert_int_equal(commit(f, cases[i].mutations), cases[i].code);
@@ -216,8 +219,9 @@ TEST_CLAUSES("SP-14", each_violation_has_its_code)
     tear_down(f);
 }
 
-TEST_CLAUSES("SP-19 SP-26 SP-27", commit_timestamps_increase_and_limits_hold)
+static void commit_timestamps_increase_and_limits_hold(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     assert_int_equal(commit(f, "insert s k,v 1.50," SPANNER_COMMIT_TIMESTAMP), PORT_OK);
     assert_int_equal(commit(f, "insert s k,v -2e1," SPANNER_COMMIT_TIMESTAMP), PORT_OK);
@@ -230,8 +234,9 @@ TEST_CLAUSES("SP-19 SP-26 SP-27", commit_timestamps_increase_and_limits_hold)
     tear_down(f);
 }
 
-TEST_CLAUSES("SP-07 SP-15 SP-16 SP-17 SP-18 SP-32", groups_commit_independently_and_in_any_order)
+static void groups_commit_independently_and_in_any_order(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     struct testkit_pin *order = testkit_pin(f->kit, "spanner.groups", "reversed");
     assert_batch_write(
@@ -256,8 +261,9 @@ TEST_CLAUSES("SP-07 SP-15 SP-16 SP-17 SP-18 SP-32", groups_commit_independently_
     tear_down(f);
 }
 
-TEST_CLAUSES("SP-03 SP-09", the_first_commit_wins_and_is_applied_once)
+static void the_first_commit_wins_and_is_applied_once(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     const struct bytes first = begin_reading(f, "1");
     const struct bytes second = begin_reading(f, "1");
@@ -281,8 +287,9 @@ TEST_CLAUSES("SP-03 SP-09", the_first_commit_wins_and_is_applied_once)
     tear_down(f);
 }
 
-TEST_CLAUSES("SP-10", a_commit_needs_its_token_and_may_have_to_be_resent)
+static void a_commit_needs_its_token_and_may_have_to_be_resent(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     const struct bytes id = begin_reading(f, "1");
     const struct spanner_commit_request bare = {
@@ -297,8 +304,9 @@ TEST_CLAUSES("SP-10", a_commit_needs_its_token_and_may_have_to_be_resent)
     tear_down(f);
 }
 
-TEST_CLAUSES("SP-23 SP-25", idle_transactions_and_sessions_end)
+static void idle_transactions_and_sessions_end(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     (void)testkit_pin(f->kit, "spanner.idle", "aborted");
     const struct bytes prompt = begin_reading(f, "1");
@@ -318,8 +326,9 @@ TEST_CLAUSES("SP-23 SP-25", idle_transactions_and_sessions_end)
     tear_down(f);
 }
 
-UNIT_TEST(schema_changes_respect_stored_rows)
+static void schema_changes_respect_stored_rows(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     assert_int_equal(ddl(f, BYTES_LITERAL("create table u (k bytes(2),) primary key (k)")),
                      PORT_OK);
@@ -356,8 +365,9 @@ UNIT_TEST(schema_changes_respect_stored_rows)
     tear_down(f);
 }
 
-UNIT_TEST(damaged_ddl_is_accepted_or_leaves_no_database)
+static void damaged_ddl_is_accepted_or_leaves_no_database(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     const struct spanner_get_database_request get = {BYTES_LITERAL("i/databases/db")};
     for (uint64_t seed = 0; seed < 400; seed++) {
@@ -380,8 +390,9 @@ UNIT_TEST(damaged_ddl_is_accepted_or_leaves_no_database)
     tear_down(f);
 }
 
-TEST_CLAUSES("SP-34", a_blind_write_commits_only_with_the_newest_token)
+static void a_blind_write_commits_only_with_the_newest_token(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     const struct spanner_begin_transaction_request begin = {f->session, &read_write, NULL};
     assert_int_equal(testkit_call(f->kit, &spanner_begin_transaction_method, &begin), PORT_OK);
@@ -406,8 +417,9 @@ TEST_CLAUSES("SP-34", a_blind_write_commits_only_with_the_newest_token)
     tear_down(f);
 }
 
-TEST_CLAUSES("SP-33", a_deleted_session_is_not_found_and_named)
+static void a_deleted_session_is_not_found_and_named(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     f->kit->options[OPTION_SESSIONS_DELETED].number = 1;
     struct testkit_pin *pin = testkit_pin(f->kit, "spanner.session", "deleted");
@@ -423,8 +435,9 @@ TEST_CLAUSES("SP-33", a_deleted_session_is_not_found_and_named)
     tear_down(f);
 }
 
-TEST_CLAUSES("SP-35", large_values_are_streamed_in_chunks)
+static void large_values_are_streamed_in_chunks(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     const size_t size = ((size_t)1 << 20) + 101;
     uint8_t *text = malloc(size);
@@ -462,8 +475,9 @@ TEST_CLAUSES("SP-35", large_values_are_streamed_in_chunks)
     tear_down(f);
 }
 
-TEST_CLAUSES("SP-36", json_numbers_must_survive_a_double)
+static void json_numbers_must_survive_a_double(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     assert_int_equal(ddl(f, BYTES_LITERAL("CREATE TABLE u (k INT64, v JSON) PRIMARY KEY (k)")),
                      PORT_OK);
@@ -477,8 +491,9 @@ TEST_CLAUSES("SP-36", json_numbers_must_survive_a_double)
     tear_down(f);
 }
 
-UNIT_TEST(dropping_a_database_journals_each_row)
+static void dropping_a_database_journals_each_row(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     assert_int_equal(commit(f, "insert t k 1 2; insert c k,v 1,a"), PORT_OK);
     assert_int_equal(testkit_call(f->kit,
@@ -489,8 +504,9 @@ UNIT_TEST(dropping_a_database_journals_each_row)
     tear_down(f);
 }
 
-TEST_CLAUSES("SP-05 SP-06 SP-24", a_commit_may_abort_or_end_unknown)
+static void a_commit_may_abort_or_end_unknown(void **state)
 {
+    (void)state;
     struct fixture *f = set_up();
     (void)testkit_pin(f->kit, "spanner.transaction", "aborted");
     assert_int_equal(commit(f, "insert t k 1"), PORT_ABORTED);
@@ -501,8 +517,29 @@ TEST_CLAUSES("SP-05 SP-06 SP-24", a_commit_may_abort_or_end_unknown)
     tear_down(f);
 }
 
-UNIT_TEST(tables_are_consistent)
+static void tables_are_consistent(void **state)
 {
+    (void)state;
     testkit_check_tables(&spanner_model, 0x1300, 0x13ff);
     testkit_check_profiles(&spanner_model);
 }
+
+TEST_MAIN(spanner,
+          TEST_CLAUSES("SP-01 SP-04 SP-12", operations_apply_in_order_or_not_at_all),
+          TEST(children_need_their_parent_and_go_with_it),
+          TEST_CLAUSES("SP-14", each_violation_has_its_code),
+          TEST_CLAUSES("SP-19 SP-26 SP-27", commit_timestamps_increase_and_limits_hold),
+          TEST_CLAUSES("SP-07 SP-15 SP-16 SP-17 SP-18 SP-32",
+                       groups_commit_independently_and_in_any_order),
+          TEST_CLAUSES("SP-03 SP-09", the_first_commit_wins_and_is_applied_once),
+          TEST_CLAUSES("SP-10", a_commit_needs_its_token_and_may_have_to_be_resent),
+          TEST_CLAUSES("SP-23 SP-25", idle_transactions_and_sessions_end),
+          TEST(schema_changes_respect_stored_rows),
+          TEST(damaged_ddl_is_accepted_or_leaves_no_database),
+          TEST_CLAUSES("SP-34", a_blind_write_commits_only_with_the_newest_token),
+          TEST_CLAUSES("SP-33", a_deleted_session_is_not_found_and_named),
+          TEST_CLAUSES("SP-35", large_values_are_streamed_in_chunks),
+          TEST_CLAUSES("SP-36", json_numbers_must_survive_a_double),
+          TEST(dropping_a_database_journals_each_row),
+          TEST_CLAUSES("SP-05 SP-06 SP-24", a_commit_may_abort_or_end_unknown),
+          TEST(tables_are_consistent))

@@ -128,8 +128,9 @@ static enum port_code ddl(struct client *client, const char *statement, const ch
                                                        : (enum port_code)operation->error->code;
 }
 
-TEST_CLAUSES("SP-37", dml_is_seen_by_its_transaction_and_by_others_after_the_commit)
+static void dml_is_seen_by_its_transaction_and_by_others_after_the_commit(void **state)
 {
+    (void)state;
     struct client a = start();
     struct client b = connect(a.kit);
     GIVES(&a, "INSERT t (k) VALUES (1)", "INVALID_ARGUMENT");
@@ -148,8 +149,9 @@ TEST_CLAUSES("SP-37", dml_is_seen_by_its_transaction_and_by_others_after_the_com
     testkit_close(a.kit);
 }
 
-TEST_CLAUSES("SP-22", concurrent_increments_are_not_lost)
+static void concurrent_increments_are_not_lost(void **state)
 {
+    (void)state;
     struct client a = start();
     struct client b = connect(a.kit);
     begin(&a);
@@ -170,8 +172,9 @@ TEST_CLAUSES("SP-22", concurrent_increments_are_not_lost)
     testkit_close(a.kit);
 }
 
-TEST_CLAUSES("SP-38", a_repeated_sequence_number_has_no_second_effect)
+static void a_repeated_sequence_number_has_no_second_effect(void **state)
 {
+    (void)state;
     struct client a = start();
     begin(&a);
     GIVES(&a, "INSERT t (k, n) VALUES (1, 0)", "1:");
@@ -187,8 +190,9 @@ TEST_CLAUSES("SP-38", a_repeated_sequence_number_has_no_second_effect)
     testkit_close(a.kit);
 }
 
-TEST_CLAUSES("SP-39 SP-44", a_batch_stops_at_its_first_error_and_succeeds)
+static void a_batch_stops_at_its_first_error_and_succeeds(void **state)
 {
+    (void)state;
     struct client a = start();
     begin(&a);
     const struct spanner_statement first = {.sql = BYTES_LITERAL("INSERT t (k) VALUES (1)")};
@@ -220,8 +224,9 @@ TEST_CLAUSES("SP-39 SP-44", a_batch_stops_at_its_first_error_and_succeeds)
     testkit_close(a.kit);
 }
 
-TEST_CLAUSES("SP-41 SP-43", a_broken_constraint_ends_the_transaction)
+static void a_broken_constraint_ends_the_transaction(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"INSERT t (k) VALUES (3), (1)", "ALREADY_EXISTS"},
         {"UPDATE t SET n = 100 WHERE k = 1", "OUT_OF_RANGE"},
@@ -242,8 +247,9 @@ TEST_CLAUSES("SP-41 SP-43", a_broken_constraint_ends_the_transaction)
     }
 }
 
-UNIT_TEST(a_uuid_has_one_form_and_may_be_a_key_inside_the_column_list)
+static void a_uuid_has_one_form_and_may_be_a_key_inside_the_column_list(void **state)
 {
+    (void)state;
     struct client a = start();
     assert_int_equal(
         ddl(&a, "CREATE TABLE u (PRIMARY KEY (id), id UUID DEFAULT (NEW_UUID()), n INT64)", ""),
@@ -260,8 +266,9 @@ UNIT_TEST(a_uuid_has_one_form_and_may_be_a_key_inside_the_column_list)
     testkit_close(a.kit);
 }
 
-TEST_CLAUSES("SP-40", defaults_generated_columns_and_foreign_keys_hold)
+static void defaults_generated_columns_and_foreign_keys_hold(void **state)
 {
+    (void)state;
     struct client a = start();
     char seen[TEXT_SIZE];
     begin(&a);
@@ -280,8 +287,9 @@ TEST_CLAUSES("SP-40", defaults_generated_columns_and_foreign_keys_hold)
     testkit_close(a.kit);
 }
 
-TEST_CLAUSES("SP-42", ddl_changes_stored_rows_or_is_refused_by_name)
+static void ddl_changes_stored_rows_or_is_refused_by_name(void **state)
 {
+    (void)state;
     struct client a = start();
     begin(&a);
     GIVES(&a, "INSERT t (k, n) VALUES (1, 4)", "1:");
@@ -318,8 +326,9 @@ static void write_alone(struct client *client, const char *statement)
     assert_int_equal(commit(client), PORT_OK);
 }
 
-TEST_CLAUSES("SP-29", a_snapshot_keeps_its_rows_for_an_hour)
+static void a_snapshot_keeps_its_rows_for_an_hour(void **state)
 {
+    (void)state;
     struct client writer = start();
     struct client reader = connect(writer.kit);
     writer.kit->world->served = true;
@@ -350,8 +359,9 @@ TEST_CLAUSES("SP-29", a_snapshot_keeps_its_rows_for_an_hour)
     testkit_close(writer.kit);
 }
 
-UNIT_TEST(expressions_follow_googlesql)
+static void expressions_follow_googlesql(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"SELECT 1 + 2 * 3 - -4, MOD(-7, 2), -(1 + 1)", "11,-1,-2"},
         {"SELECT NULL = 1, NULL OR TRUE, NOT (NULL AND FALSE), 1 IN (2, NULL)",
@@ -384,8 +394,9 @@ UNIT_TEST(expressions_follow_googlesql)
     testkit_close(a.kit);
 }
 
-UNIT_TEST(an_index_gives_rows_in_its_order)
+static void an_index_gives_rows_in_its_order(void **state)
 {
+    (void)state;
     struct client a = start();
     begin(&a);
     GIVES(&a, "INSERT t (k, n) VALUES (1, 4), (2, 9), (3, 4)", "3:");
@@ -408,8 +419,9 @@ UNIT_TEST(an_index_gives_rows_in_its_order)
 
 /* Goal: a statement is atomic, whatever its text. Method: damage valid ones, and compare the table
  * before and after each that fails. */
-UNIT_TEST(a_damaged_statement_succeeds_or_changes_nothing)
+static void a_damaged_statement_succeeds_or_changes_nothing(void **state)
 {
+    (void)state;
     static const char *const statements[] = {
         "INSERT OR UPDATE t (k, v, n) VALUES (3, 'a' || 'b', 1), (@p, DEFAULT, 98 + 1)",
         "UPDATE t SET n = n * 9 WHERE k IN (1, 2) OR v BETWEEN 'a' AND 'c' THEN RETURN twice",
@@ -432,3 +444,17 @@ UNIT_TEST(a_damaged_statement_succeeds_or_changes_nothing)
         testkit_close(a.kit);
     }
 }
+
+TEST_MAIN(spanner_sql,
+          TEST_CLAUSES("SP-37", dml_is_seen_by_its_transaction_and_by_others_after_the_commit),
+          TEST_CLAUSES("SP-22", concurrent_increments_are_not_lost),
+          TEST_CLAUSES("SP-38", a_repeated_sequence_number_has_no_second_effect),
+          TEST_CLAUSES("SP-39 SP-44", a_batch_stops_at_its_first_error_and_succeeds),
+          TEST_CLAUSES("SP-41 SP-43", a_broken_constraint_ends_the_transaction),
+          TEST(a_uuid_has_one_form_and_may_be_a_key_inside_the_column_list),
+          TEST_CLAUSES("SP-40", defaults_generated_columns_and_foreign_keys_hold),
+          TEST_CLAUSES("SP-42", ddl_changes_stored_rows_or_is_refused_by_name),
+          TEST_CLAUSES("SP-29", a_snapshot_keeps_its_rows_for_an_hour),
+          TEST(expressions_follow_googlesql),
+          TEST(an_index_gives_rows_in_its_order),
+          TEST(a_damaged_statement_succeeds_or_changes_nothing))

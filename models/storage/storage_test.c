@@ -126,8 +126,9 @@ static void assert_content(struct testkit *kit, const char *uri, const char *wan
 
 /* Goal: what was written is there for all, and what was deleted is gone, at once. Method: a look by call and
  * by another model behind each. */
-TEST_CLAUSES("GCS-01", gcs_01_a_write_is_seen_at_once)
+static void gcs_01_a_write_is_seen_at_once(void **state)
 {
+    (void)state;
     struct testkit *kit = start_without_rate();
     assert_int_equal(get(kit, "staging", "a"), PORT_NOT_FOUND);
     assert_content(kit, A, NULL);
@@ -152,8 +153,9 @@ TEST_CLAUSES("GCS-01", gcs_01_a_write_is_seen_at_once)
 }
 
 /* Goal: a reader may be put off, and only so. Method: the fates of a look. */
-TEST_CLAUSES("GCS-02", gcs_02_a_look_may_be_put_off)
+static void gcs_02_a_look_may_be_put_off(void **state)
 {
+    (void)state;
     clause_check_fate(&storage_model,
                       &storage_get_object_method,
                       "refused_internal",
@@ -175,8 +177,9 @@ TEST_CLAUSES("GCS-02", gcs_02_a_look_may_be_put_off)
 
 /* Goal: nothing of an upload is seen before its end, and then all is. Method: chunks of 4 bytes, one that is
  * cut down, one that is sent again with other bytes, one that leaves a gap; the end, twice. */
-TEST_CLAUSES("GCS-03", gcs_03_an_upload_appears_when_it_is_finished)
+static void gcs_03_an_upload_appears_when_it_is_finished(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with("chunk_bytes", 4);
     assert_int_equal(start_upload(kit, "a", ANY), PORT_OK);
     const struct storage_start_resumable_write_response *started = kit->payload;
@@ -206,8 +209,9 @@ TEST_CLAUSES("GCS-03", gcs_03_an_upload_appears_when_it_is_finished)
 }
 
 /* Goal: uploads have ids, and what is none is not found. Method: ids beside those that there are. */
-UNIT_TEST(gcs_03_an_upload_is_known_by_its_id)
+static void gcs_03_an_upload_is_known_by_its_id(void **state)
 {
+    (void)state;
     static const char *const wrong[] = {
         "upload-", "upload-0", "upload-3", "upload-1x", "pload-1", "upload-99999999999999999999"};
     struct testkit *kit = start();
@@ -224,8 +228,9 @@ UNIT_TEST(gcs_03_an_upload_is_known_by_its_id)
 
 /* Goal: a write that is not resumable must end, and begins at the beginning. Method: one that does not,
  * one that names nothing. */
-UNIT_TEST(gcs_03_a_whole_write_is_finished)
+static void gcs_03_a_whole_write_is_finished(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     struct spec spec;
     spec_init(&spec, "staging", "a", ANY);
@@ -249,8 +254,9 @@ UNIT_TEST(gcs_03_a_whole_write_is_finished)
 }
 
 /* Goal: writing over an object replaces it; the same bytes again are another generation. */
-TEST_CLAUSES("GCS-04 GCS-07", gcs_04_a_write_replaces)
+static void gcs_04_a_write_replaces(void **state)
 {
+    (void)state;
     struct testkit *kit = start_without_rate();
     assert_int_equal(write_a(kit, "one"), PORT_OK);
     const int64_t first = written(kit)->generation;
@@ -268,8 +274,9 @@ TEST_CLAUSES("GCS-04 GCS-07", gcs_04_a_write_replaces)
 
 /* Goal: a write on condition is done when it holds, and not otherwise; repeated, it is refused. Method: none,
  * the live generation, an older one; by a whole write and by an upload, whose condition counts at its end. */
-TEST_CLAUSES("GCS-05 GCS-06", gcs_05_a_condition_is_the_live_generation)
+static void gcs_05_a_condition_is_the_live_generation(void **state)
 {
+    (void)state;
     struct testkit *kit = start_without_rate();
     assert_int_equal(write_to(kit, "staging", "a", "one", 7), PORT_FAILED_PRECONDITION);
     assert_true(marks_has(&kit->world->marks, MARK_STORAGE_CONDITION));
@@ -290,8 +297,9 @@ TEST_CLAUSES("GCS-05 GCS-06", gcs_05_a_condition_is_the_live_generation)
 }
 
 /* Goal: a second delete finds nothing, and neither does one of what never was. */
-TEST_CLAUSES("GCS-09", gcs_09_a_second_delete_finds_nothing)
+static void gcs_09_a_second_delete_finds_nothing(void **state)
 {
+    (void)state;
     struct testkit *kit = start_without_rate();
     assert_int_equal(write_a(kit, "one"), PORT_OK);
     assert_int_equal(delete_named(kit, "a"), PORT_OK);
@@ -304,8 +312,9 @@ TEST_CLAUSES("GCS-09", gcs_09_a_second_delete_finds_nothing)
 }
 
 /* Goal: changes of one object within a second may be refused, those of others and later ones not. */
-TEST_CLAUSES("GCS-11", gcs_11_changes_that_are_too_close_may_be_refused)
+static void gcs_11_changes_that_are_too_close_may_be_refused(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     const struct testkit_pin *pin = testkit_pin(kit, "storage.mutation_rate", "refused");
     assert_int_equal(write_a(kit, "one"), PORT_OK);
@@ -326,8 +335,9 @@ TEST_CLAUSES("GCS-11", gcs_11_changes_that_are_too_close_may_be_refused)
     testkit_close(kit);
 }
 
-UNIT_TEST(another_job_has_objects_in_and_beside_the_staging_path)
+static void another_job_has_objects_in_and_beside_the_staging_path(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&storage_model, PROFILE_DOCUMENTED);
     for (size_t i = 0; i < storage_model.option_count; i++) {
         if (bytes_equal(bytes_of_text(storage_model.options[i].key), BYTES_LITERAL("other_job"))) {
@@ -344,8 +354,9 @@ UNIT_TEST(another_job_has_objects_in_and_beside_the_staging_path)
 }
 
 /* Goal: an object that is too old is gone, counted from its latest write, and is missed once. */
-TEST_CLAUSES("GCS-12", gcs_12_a_lifecycle_deletes_by_age)
+static void gcs_12_a_lifecycle_deletes_by_age(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with("object_lifetime", HOURS(1));
     assert_int_equal(write_a(kit, "one"), PORT_OK);
     testkit_run_for(kit, HOURS(1) - 1);
@@ -365,8 +376,9 @@ TEST_CLAUSES("GCS-12", gcs_12_a_lifecycle_deletes_by_age)
 }
 
 /* Goal: only buckets that are there have objects. Method: two of them, and another one. */
-TEST_CLAUSES("GCS-13", gcs_13_a_bucket_is_there_or_not)
+static void gcs_13_a_bucket_is_there_or_not(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&storage_model, PROFILE_DOCUMENTED);
     for (size_t i = 0; i < storage_model.option_count; i++) {
         if (strcmp(storage_model.options[i].key, "bucket") == 0) {
@@ -385,8 +397,9 @@ TEST_CLAUSES("GCS-13", gcs_13_a_bucket_is_there_or_not)
 
 /* Goal: what a caller does not hear of may have happened or not. Method: the fates of each call that
  * changes something. */
-UNIT_TEST(x_05_a_timeout_says_nothing)
+static void x_05_a_timeout_says_nothing(void **state)
 {
+    (void)state;
     for (size_t i = 0; i < storage_model.fate_count; i++) {
         const struct fate_menu *menu = &storage_model.fates[i];
         uint32_t actions = 0;
@@ -401,8 +414,9 @@ UNIT_TEST(x_05_a_timeout_says_nothing)
 }
 
 /* Goal: only gRPC limits a message to 2 MiB, and a name that is too long is invalid. */
-TEST_CLAUSES("GCS-14", gcs_14_names_and_messages_have_limits)
+static void gcs_14_names_and_messages_have_limits(void **state)
 {
+    (void)state;
     static char text[(2 << 20) + 2];
     struct testkit *kit = start();
     memset(text, 'x', sizeof(text) - 1);
@@ -418,8 +432,9 @@ TEST_CLAUSES("GCS-14", gcs_14_names_and_messages_have_limits)
 }
 
 /* Goal: the response says how much was kept. */
-TEST_CLAUSES("GCS-15", gcs_15_a_part_of_a_chunk_may_be_kept)
+static void gcs_15_a_part_of_a_chunk_may_be_kept(void **state)
 {
+    (void)state;
     struct testkit *kit = start_with("chunk_bytes", 2);
     (void)testkit_pin(kit, "storage.persisted", "part");
     assert_int_equal(start_upload(kit, "a", ANY), PORT_OK);
@@ -429,8 +444,9 @@ TEST_CLAUSES("GCS-15", gcs_15_a_part_of_a_chunk_may_be_kept)
 }
 
 /* Method: the check value of CRC-32C, from the catalogue of CRC algorithms. */
-TEST_CLAUSES("GCS-16", gcs_16_a_wrong_checksum_is_refused)
+static void gcs_16_a_wrong_checksum_is_refused(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     struct spec spec;
     spec_init(&spec, "staging", "a", ANY);
@@ -447,8 +463,9 @@ TEST_CLAUSES("GCS-16", gcs_16_a_wrong_checksum_is_refused)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("GCS-17", gcs_17_a_listing_is_sorted_folded_and_paged)
+static void gcs_17_a_listing_is_sorted_folded_and_paged(void **state)
 {
+    (void)state;
     static const char *const names[] = {"d/z", "d/m/1", "e", "d/a", "d/m/2"};
     struct testkit *kit = start();
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
@@ -482,8 +499,9 @@ static void assert_holds(struct testkit *kit, const char *uri, const char *text_
     assert_true(bytes_equal(content, bytes_of_text(text_or_null != NULL ? text_or_null : "")));
 }
 
-TEST_CLAUSES("GCS-18", gcs_18_compose_joins_its_sources_or_changes_nothing)
+static void gcs_18_compose_joins_its_sources_or_changes_nothing(void **state)
 {
+    (void)state;
     struct testkit *kit = start_without_rate();
     assert_int_equal(write_a(kit, "one"), PORT_OK);
     assert_int_equal(write_to(kit, "staging", "b", "two", ANY), PORT_OK);
@@ -507,8 +525,9 @@ TEST_CLAUSES("GCS-18", gcs_18_compose_joins_its_sources_or_changes_nothing)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("GCS-19", gcs_19_a_rewrite_may_need_its_token)
+static void gcs_19_a_rewrite_may_need_its_token(void **state)
 {
+    (void)state;
     struct testkit *kit = start_without_rate();
     kit->world->served = true;
     (void)testkit_pin(kit, "storage.rewrite", "unfinished");
@@ -530,8 +549,9 @@ TEST_CLAUSES("GCS-19", gcs_19_a_rewrite_may_need_its_token)
     testkit_close(kit);
 }
 
-TEST_CLAUSES("GCS-20 GCS-21", gcs_20_a_session_ends_when_it_is_cancelled_or_lost)
+static void gcs_20_a_session_ends_when_it_is_cancelled_or_lost(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     kit->world->served = true;
     assert_int_equal(start_upload(kit, "a", ANY), PORT_OK);
@@ -549,8 +569,9 @@ TEST_CLAUSES("GCS-20 GCS-21", gcs_20_a_session_ends_when_it_is_cancelled_or_lost
     testkit_close(kit);
 }
 
-TEST_CLAUSES("GCS-22", gcs_22_an_upload_expires_after_a_week)
+static void gcs_22_an_upload_expires_after_a_week(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     assert_int_equal(start_upload(kit, "a", ANY), PORT_OK);
     assert_int_equal(start_upload(kit, "a", ANY), PORT_OK);
@@ -562,8 +583,9 @@ TEST_CLAUSES("GCS-22", gcs_22_an_upload_expires_after_a_week)
     testkit_close(kit);
 }
 
-UNIT_TEST(a_refused_last_chunk_is_not_kept)
+static void a_refused_last_chunk_is_not_kept(void **state)
 {
+    (void)state;
     struct testkit *kit = start();
     kit->world->served = true;
     (void)testkit_pin(kit, "storage.mutation_rate", "refused");
@@ -575,8 +597,9 @@ UNIT_TEST(a_refused_last_chunk_is_not_kept)
     testkit_close(kit);
 }
 
-UNIT_TEST(a_listing_has_bounds_and_may_include_folder_objects)
+static void a_listing_has_bounds_and_may_include_folder_objects(void **state)
 {
+    (void)state;
     static const char *const names[] = {"a", "b/", "b/1", "c", "d"};
     struct testkit *kit = start();
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
@@ -595,15 +618,17 @@ UNIT_TEST(a_listing_has_bounds_and_may_include_folder_objects)
     testkit_close(kit);
 }
 
-UNIT_TEST(tables_agree)
+static void tables_agree(void **state)
 {
+    (void)state;
     testkit_check_tables(&storage_model, 0x1a00, 0x1aff);
     testkit_check_profiles(&storage_model);
 }
 
 /* Goal: equal histories have equal digests, others do not. Method: two runs, with one difference at a time. */
-UNIT_TEST(digest_covers_what_was_done)
+static void digest_covers_what_was_done(void **state)
 {
+    (void)state;
     struct testkit *a = start_without_rate();
     struct testkit *b = start_without_rate();
     (void)write_a(a, "one");
@@ -626,3 +651,30 @@ UNIT_TEST(digest_covers_what_was_done)
     testkit_close(a);
     testkit_close(b);
 }
+
+TEST_MAIN(storage,
+          TEST_CLAUSES("GCS-01", gcs_01_a_write_is_seen_at_once),
+          TEST_CLAUSES("GCS-02", gcs_02_a_look_may_be_put_off),
+          TEST_CLAUSES("GCS-03", gcs_03_an_upload_appears_when_it_is_finished),
+          TEST(gcs_03_an_upload_is_known_by_its_id),
+          TEST(gcs_03_a_whole_write_is_finished),
+          TEST_CLAUSES("GCS-04 GCS-07", gcs_04_a_write_replaces),
+          TEST_CLAUSES("GCS-05 GCS-06", gcs_05_a_condition_is_the_live_generation),
+          TEST_CLAUSES("GCS-09", gcs_09_a_second_delete_finds_nothing),
+          TEST_CLAUSES("GCS-11", gcs_11_changes_that_are_too_close_may_be_refused),
+          TEST_CLAUSES("GCS-12", gcs_12_a_lifecycle_deletes_by_age),
+          TEST_CLAUSES("GCS-13", gcs_13_a_bucket_is_there_or_not),
+          TEST_CLAUSES("GCS-14", gcs_14_names_and_messages_have_limits),
+          TEST_CLAUSES("GCS-15", gcs_15_a_part_of_a_chunk_may_be_kept),
+          TEST(x_05_a_timeout_says_nothing),
+          TEST_CLAUSES("GCS-16", gcs_16_a_wrong_checksum_is_refused),
+          TEST_CLAUSES("GCS-17", gcs_17_a_listing_is_sorted_folded_and_paged),
+          TEST(another_job_has_objects_in_and_beside_the_staging_path),
+          TEST_CLAUSES("GCS-18", gcs_18_compose_joins_its_sources_or_changes_nothing),
+          TEST_CLAUSES("GCS-19", gcs_19_a_rewrite_may_need_its_token),
+          TEST_CLAUSES("GCS-20 GCS-21", gcs_20_a_session_ends_when_it_is_cancelled_or_lost),
+          TEST_CLAUSES("GCS-22", gcs_22_an_upload_expires_after_a_week),
+          TEST(a_refused_last_chunk_is_not_kept),
+          TEST(a_listing_has_bounds_and_may_include_folder_objects),
+          TEST(tables_agree),
+          TEST(digest_covers_what_was_done))

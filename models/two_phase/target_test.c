@@ -33,8 +33,9 @@ static void play(const struct model_type *type, const char *const *lines)
     testkit_close(script.kit);
 }
 
-TEST_CLAUSES("KT-01 KT-02 KT-05", a_new_producer_aborts_and_fences_the_old_one)
+static void a_new_producer_aborts_and_fences_the_old_one(void **state)
 {
+    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "InitProducerId a 60000 -> CONCURRENT_TRANSACTIONS",
@@ -46,8 +47,9 @@ TEST_CLAUSES("KT-01 KT-02 KT-05", a_new_producer_aborts_and_fences_the_old_one)
          "read read_uncommitted -> OK 1 2");
 }
 
-TEST_CLAUSES("KT-03", bad_requests_are_refused)
+static void bad_requests_are_refused(void **state)
 {
+    (void)state;
     PLAY(broker_model,
          "InitProducerId a 900001 -> INVALID_TRANSACTION_TIMEOUT",
          "InitProducerId - 1 -> INVALID_REQUEST",
@@ -59,8 +61,9 @@ TEST_CLAUSES("KT-03", bad_requests_are_refused)
          "ListTransactions 1 -> OK a");
 }
 
-TEST_CLAUSES("KT-06", offsets_commit_with_their_transaction)
+static void offsets_commit_with_their_transaction(void **state)
 {
+    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "TxnOffsetCommit a 1 0 g 0:5 -> INVALID_TXN_STATE",
@@ -74,8 +77,9 @@ TEST_CLAUSES("KT-06", offsets_commit_with_their_transaction)
          "OffsetFetch g 0 -> OK 0 5");
 }
 
-TEST_CLAUSES("KT-07", a_retried_batch_is_appended_once)
+static void a_retried_batch_is_appended_once(void **state)
 {
+    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "Produce a 1 0 t 0 0 k:1,k:2 -> OK 0",
@@ -83,8 +87,9 @@ TEST_CLAUSES("KT-07", a_retried_batch_is_appended_once)
          "read read_uncommitted -> OK 1 2");
 }
 
-TEST_CLAUSES("KT-08 KT-09 KT-14 KT-22", a_commit_is_decided_before_it_is_visible)
+static void a_commit_is_decided_before_it_is_visible(void **state)
 {
+    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "pin broker.marker late",
@@ -99,8 +104,9 @@ TEST_CLAUSES("KT-08 KT-09 KT-14 KT-22", a_commit_is_decided_before_it_is_visible
          "read read_committed -> OK 1 2");
 }
 
-TEST_CLAUSES("KT-10 KT-11 KT-12", a_flushed_transaction_times_out)
+static void a_flushed_transaction_times_out(void **state)
 {
+    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "pin broker.expiry next_scan",
@@ -111,8 +117,9 @@ TEST_CLAUSES("KT-10 KT-11 KT-12", a_flushed_transaction_times_out)
          "read read_committed");
 }
 
-TEST_CLAUSES("KT-18", a_rejected_batch_must_not_be_overtaken)
+static void a_rejected_batch_must_not_be_overtaken(void **state)
 {
+    (void)state;
     PLAY(broker_model,
          "InitProducerId a 60000 -> OK 1 0",
          "Produce a 1 0 t 0 0 k:1 -> INVALID_TXN_STATE",
@@ -127,8 +134,9 @@ TEST_CLAUSES("KT-18", a_rejected_batch_must_not_be_overtaken)
          "Produce a 1 0 t 0 1 k:2 -> OK 3");
 }
 
-TEST_CLAUSES("KT-15", an_idle_id_is_forgotten)
+static void an_idle_id_is_forgotten(void **state)
 {
+    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "EndTxn a 1 0 1",
@@ -139,8 +147,9 @@ TEST_CLAUSES("KT-15", an_idle_id_is_forgotten)
          "InitProducerId a 1 -> OK 2 0");
 }
 
-TEST_CLAUSES("KT-16", an_open_transaction_withholds_what_follows)
+static void an_open_transaction_withholds_what_follows(void **state)
 {
+    (void)state;
     PLAY(broker_model,
          OPEN_TRANSACTION,
          "InitProducerId b 60000 -> OK 2 0",
@@ -154,8 +163,9 @@ TEST_CLAUSES("KT-16", an_open_transaction_withholds_what_follows)
          "read read_committed -> OK 1 2 4 5");
 }
 
-TEST_CLAUSES("FS-01 FS-11", a_write_replaces_what_is_at_its_offset)
+static void a_write_replaces_what_is_at_its_offset(void **state)
 {
+    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "Create d/.a -> ALREADY_EXISTS",
@@ -166,8 +176,9 @@ TEST_CLAUSES("FS-01 FS-11", a_write_replaces_what_is_at_its_offset)
          "read all_paths -> OK 1 3 4");
 }
 
-TEST_CLAUSES("FS-02 FS-03 FS-04 FS-06", a_rename_publishes_one_file)
+static void a_rename_publishes_one_file(void **state)
 {
+    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "Create d/a",
@@ -181,8 +192,9 @@ TEST_CLAUSES("FS-02 FS-03 FS-04 FS-06", a_rename_publishes_one_file)
          "read all_paths -> OK 1 2");
 }
 
-TEST_CLAUSES("FS-05", only_synced_lines_survive_a_power_loss)
+static void only_synced_lines_survive_a_power_loss(void **state)
 {
+    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "pin files.power lost",
@@ -192,8 +204,9 @@ TEST_CLAUSES("FS-05", only_synced_lines_survive_a_power_loss)
          "read final_names -> OK 1 2");
 }
 
-TEST_CLAUSES("FS-05", a_restart_may_lose_unsynced_lines)
+static void a_restart_may_lose_unsynced_lines(void **state)
 {
+    (void)state;
     PLAY(files_model,
          "set restart_loses 1",
          TEMPORARY_FILE,
@@ -206,8 +219,9 @@ TEST_CLAUSES("FS-05", a_restart_may_lose_unsynced_lines)
          "read all_paths -> OK 1 2");
 }
 
-TEST_CLAUSES("FS-12", only_names_in_synced_directories_survive_a_power_loss)
+static void only_names_in_synced_directories_survive_a_power_loss(void **state)
 {
+    (void)state;
     PLAY(files_model,
          "set restart_loses 2",
          TEMPORARY_FILE,
@@ -227,8 +241,9 @@ TEST_CLAUSES("FS-12", only_names_in_synced_directories_survive_a_power_loss)
          "read all_paths -> OK 1 2");
 }
 
-TEST_CLAUSES("FS-13", a_truncation_takes_the_lease)
+static void a_truncation_takes_the_lease(void **state)
 {
+    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "restart",
@@ -242,8 +257,9 @@ TEST_CLAUSES("FS-13", a_truncation_takes_the_lease)
          "read all_paths -> OK 1 4");
 }
 
-TEST_CLAUSES("FS-07", a_manifest_decides_what_its_readers_see)
+static void a_manifest_decides_what_its_readers_see(void **state)
 {
+    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "Rename d/.a d/a",
@@ -257,8 +273,9 @@ TEST_CLAUSES("FS-07", a_manifest_decides_what_its_readers_see)
          "read manifest");
 }
 
-TEST_CLAUSES("FS-10", a_cleaner_deletes_temporary_files)
+static void a_cleaner_deletes_temporary_files(void **state)
 {
+    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "pin files.cleaner deleted",
@@ -268,8 +285,9 @@ TEST_CLAUSES("FS-10", a_cleaner_deletes_temporary_files)
          "read all_paths");
 }
 
-TEST_CLAUSES("FS-08", a_copy_is_not_atomic)
+static void a_copy_is_not_atomic(void **state)
 {
+    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "pin files.copy half",
@@ -278,8 +296,9 @@ TEST_CLAUSES("FS-08", a_copy_is_not_atomic)
          "read all_paths -> OK 1 1 2");
 }
 
-TEST_CLAUSES("XA-01 XA-02 XA-03", a_prepared_branch_outlives_its_session)
+static void a_prepared_branch_outlives_its_session(void **state)
 {
+    (void)state;
     PLAY(database_model,
          PREPARED_BRANCH,
          "restart",
@@ -294,8 +313,9 @@ TEST_CLAUSES("XA-01 XA-02 XA-03", a_prepared_branch_outlives_its_session)
          "Rollback x -> NOT_FOUND");
 }
 
-TEST_CLAUSES("XA-04", a_heuristic_outcome_is_reported_until_forgotten)
+static void a_heuristic_outcome_is_reported_until_forgotten(void **state)
 {
+    (void)state;
     PLAY(database_model,
          PREPARED_BRANCH,
          "set prepared 3",
@@ -309,8 +329,9 @@ TEST_CLAUSES("XA-04", a_heuristic_outcome_is_reported_until_forgotten)
          "read read_committed");
 }
 
-TEST_CLAUSES("XA-04", a_heuristic_commit_publishes_the_rows)
+static void a_heuristic_commit_publishes_the_rows(void **state)
 {
+    (void)state;
     PLAY(database_model,
          PREPARED_BRANCH,
          "set prepared 4",
@@ -319,8 +340,9 @@ TEST_CLAUSES("XA-04", a_heuristic_commit_publishes_the_rows)
          "read read_committed -> OK 1 2");
 }
 
-UNIT_TEST(a_sync_reports_lost_lines)
+static void a_sync_reports_lost_lines(void **state)
 {
+    (void)state;
     PLAY(files_model,
          "set restart_loses 1",
          TEMPORARY_FILE,
@@ -339,8 +361,9 @@ UNIT_TEST(a_sync_reports_lost_lines)
     "real-client", "Create d/_t/p/a", "Write d/_t/p/a 0 1,2", "Create d/b", "Write d/b 0 3",       \
         "read final_names -> OK 3"
 
-TEST_CLAUSES("FS-15", a_posix_rename_replaces_its_own_kind)
+static void a_posix_rename_replaces_its_own_kind(void **state)
 {
+    (void)state;
     PLAY(files_model,
          STAGED_DIRECTORY,
          "Rename d/_t d/b 0 1 -> ALREADY_EXISTS",
@@ -359,8 +382,9 @@ TEST_CLAUSES("FS-15", a_posix_rename_replaces_its_own_kind)
          "ListStatus d/x/y -> OK 0");
 }
 
-TEST_CLAUSES("FS-14", an_hdfs_rename_keeps_its_target)
+static void an_hdfs_rename_keeps_its_target(void **state)
 {
+    (void)state;
     PLAY(files_model,
          "set rename 1",
          STAGED_DIRECTORY,
@@ -376,8 +400,9 @@ TEST_CLAUSES("FS-14", an_hdfs_rename_keeps_its_target)
          "read final_names -> OK 1 2 3");
 }
 
-TEST_CLAUSES("XA-05", a_disconnect_rolls_back)
+static void a_disconnect_rolls_back(void **state)
 {
+    (void)state;
     PLAY(database_model,
          PREPARED_BRANCH,
          "Begin y",
@@ -390,8 +415,9 @@ TEST_CLAUSES("XA-05", a_disconnect_rolls_back)
          "read read_committed -> OK 4");
 }
 
-TEST_CLAUSES("XA-06", an_orphan_keeps_its_locks)
+static void an_orphan_keeps_its_locks(void **state)
 {
+    (void)state;
     PLAY(database_model,
          PREPARED_BRANCH,
          "restart",
@@ -404,8 +430,9 @@ TEST_CLAUSES("XA-06", an_orphan_keeps_its_locks)
          "read read_committed -> OK 5");
 }
 
-TEST_CLAUSES("XA-08 XA-09", an_upsert_needs_a_unique_key)
+static void an_upsert_needs_a_unique_key(void **state)
 {
+    (void)state;
     PLAY(database_model,
          "Upsert - t a:1,-:2",
          "Upsert - t a:3,-:2",
@@ -416,8 +443,9 @@ TEST_CLAUSES("XA-08 XA-09", an_upsert_needs_a_unique_key)
     PLAY(database_model, "Upsert - t a:1,a:2,a:3", "read read_committed -> OK 3");
 }
 
-TEST_CLAUSES("KT-04", an_exhausted_epoch_gets_a_new_producer_id)
+static void an_exhausted_epoch_gets_a_new_producer_id(void **state)
 {
+    (void)state;
     struct script script;
     script_open(&script, &broker_model);
     const struct broker_init_request request = {.transactional_id = BYTES_LITERAL("a"),
@@ -430,8 +458,9 @@ TEST_CLAUSES("KT-04", an_exhausted_epoch_gets_a_new_producer_id)
     testkit_close(script.kit);
 }
 
-TEST_CLAUSES("KT-19", a_producer_bumps_its_own_epoch_once)
+static void a_producer_bumps_its_own_epoch_once(void **state)
 {
+    (void)state;
     PLAY(broker_model,
          "InitProducerId a 60000 -> OK 1 0",
          "InitProducerId a 60000 0 1 0 -> OK 1 1",
@@ -441,8 +470,9 @@ TEST_CLAUSES("KT-19", a_producer_bumps_its_own_epoch_once)
          "InitProducerId a 60000 0 1 1 -> PRODUCER_FENCED");
 }
 
-TEST_CLAUSES("KT-20 KT-21", idempotence_needs_no_transaction)
+static void idempotence_needs_no_transaction(void **state)
 {
+    (void)state;
     PLAY(broker_model,
          "InitProducerId - 0 1 -> OK 1 0",
          "Produce - 1 0 t 0 2147483646 k:1,k:2 -> OK 0",
@@ -459,8 +489,9 @@ TEST_CLAUSES("KT-20 KT-21", idempotence_needs_no_transaction)
          "read read_committed -> OK 1 2 3 4 4");
 }
 
-TEST_CLAUSES("FS-09", a_rename_that_failed_may_have_been_done)
+static void a_rename_that_failed_may_have_been_done(void **state)
 {
+    (void)state;
     PLAY(files_model,
          TEMPORARY_FILE,
          "pin files.retransmit not_found",
@@ -468,8 +499,9 @@ TEST_CLAUSES("FS-09", a_rename_that_failed_may_have_been_done)
          "read final_names -> OK 1 2");
 }
 
-TEST_CLAUSES("XA-10", a_failed_branch_is_rolled_back_in_silence)
+static void a_failed_branch_is_rolled_back_in_silence(void **state)
 {
+    (void)state;
     PLAY(database_model,
          PREPARED_BRANCH,
          "Begin y",
@@ -483,8 +515,9 @@ TEST_CLAUSES("XA-10", a_failed_branch_is_rolled_back_in_silence)
          "read read_committed");
 }
 
-UNIT_TEST(tables_agree)
+static void tables_agree(void **state)
 {
+    (void)state;
     const struct model_type *const types[] = {&broker_model, &files_model, &database_model};
     for (uint32_t i = 0; i < ARRAY_COUNT(types); i++) {
         testkit_check_tables(
@@ -502,9 +535,46 @@ static void check_fates(const struct model_type *type)
     }
 }
 
-TEST_CLAUSES("KT-13 FS-09 XA-07", every_method_can_end_with_an_unknown_outcome)
+static void every_method_can_end_with_an_unknown_outcome(void **state)
 {
+    (void)state;
     check_fates(&broker_model);
     check_fates(&files_model);
     check_fates(&database_model);
 }
+
+TEST_MAIN(targets,
+          TEST(tables_agree),
+          TEST_CLAUSES("KT-01 KT-02 KT-05", a_new_producer_aborts_and_fences_the_old_one),
+          TEST_CLAUSES("KT-03", bad_requests_are_refused),
+          TEST_CLAUSES("KT-06", offsets_commit_with_their_transaction),
+          TEST_CLAUSES("KT-07", a_retried_batch_is_appended_once),
+          TEST_CLAUSES("KT-08 KT-09 KT-14 KT-22", a_commit_is_decided_before_it_is_visible),
+          TEST_CLAUSES("KT-10 KT-11 KT-12", a_flushed_transaction_times_out),
+          TEST_CLAUSES("KT-18", a_rejected_batch_must_not_be_overtaken),
+          TEST_CLAUSES("KT-15", an_idle_id_is_forgotten),
+          TEST_CLAUSES("KT-16", an_open_transaction_withholds_what_follows),
+          TEST_CLAUSES("KT-04", an_exhausted_epoch_gets_a_new_producer_id),
+          TEST_CLAUSES("KT-19", a_producer_bumps_its_own_epoch_once),
+          TEST_CLAUSES("KT-20 KT-21", idempotence_needs_no_transaction),
+          TEST_CLAUSES("FS-01 FS-11", a_write_replaces_what_is_at_its_offset),
+          TEST_CLAUSES("FS-02 FS-03 FS-04 FS-06", a_rename_publishes_one_file),
+          TEST_CLAUSES("FS-05", only_synced_lines_survive_a_power_loss),
+          TEST_CLAUSES("FS-05", a_restart_may_lose_unsynced_lines),
+          TEST_CLAUSES("FS-12", only_names_in_synced_directories_survive_a_power_loss),
+          TEST_CLAUSES("FS-13", a_truncation_takes_the_lease),
+          TEST(a_sync_reports_lost_lines),
+          TEST_CLAUSES("FS-14", an_hdfs_rename_keeps_its_target),
+          TEST_CLAUSES("FS-15", a_posix_rename_replaces_its_own_kind),
+          TEST_CLAUSES("FS-07", a_manifest_decides_what_its_readers_see),
+          TEST_CLAUSES("FS-10", a_cleaner_deletes_temporary_files),
+          TEST_CLAUSES("FS-08", a_copy_is_not_atomic),
+          TEST_CLAUSES("FS-09", a_rename_that_failed_may_have_been_done),
+          TEST_CLAUSES("XA-01 XA-02 XA-03", a_prepared_branch_outlives_its_session),
+          TEST_CLAUSES("XA-04", a_heuristic_outcome_is_reported_until_forgotten),
+          TEST_CLAUSES("XA-04", a_heuristic_commit_publishes_the_rows),
+          TEST_CLAUSES("XA-05", a_disconnect_rolls_back),
+          TEST_CLAUSES("XA-06", an_orphan_keeps_its_locks),
+          TEST_CLAUSES("XA-08 XA-09", an_upsert_needs_a_unique_key),
+          TEST_CLAUSES("XA-10", a_failed_branch_is_rolled_back_in_silence),
+          TEST_CLAUSES("KT-13 FS-09 XA-07", every_method_can_end_with_an_unknown_outcome))

@@ -6,13 +6,15 @@
 
 #include "sinks/base/test.h"
 
-UNIT_TEST(the_check_value_is_the_published_one)
+static void the_check_value_is_the_published_one(void **state)
 {
+    (void)state;
     assert_int_equal(crc32c_of(BYTES_LITERAL("123456789")), 0xe3069283);
 }
 
-UNIT_TEST(every_length_agrees_with_a_division_bit_by_bit)
+static void every_length_agrees_with_a_division_bit_by_bit(void **state)
 {
+    (void)state;
     uint8_t data[2100];
     uint32_t sum = UINT32_MAX;
     for (size_t size = 0; size < sizeof(data); size++) {
@@ -24,3 +26,7 @@ UNIT_TEST(every_length_agrees_with_a_division_bit_by_bit)
         }
     }
 }
+
+TEST_MAIN(crc32c,
+          TEST(the_check_value_is_the_published_one),
+          TEST(every_length_agrees_with_a_division_bit_by_bit))

@@ -19,8 +19,9 @@ static const struct failure *no_failure(void *context)
 
 static const struct edge_watcher watcher = {.now = time_of, .draw_token = no_failure};
 
-UNIT_TEST(a_token_lasts_as_long_as_its_response_says)
+static void a_token_lasts_as_long_as_its_response_says(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     nanos now = MS(2900);
     json_t *grant =
@@ -37,8 +38,9 @@ UNIT_TEST(a_token_lasts_as_long_as_its_response_says)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(other_credentials_never_expire)
+static void other_credentials_never_expire(void **state)
 {
+    (void)state;
     static const char *const headers[] = {"",
                                           "Bearer a.b.c",
                                           "Bearer sinkproof-until-",
@@ -49,3 +51,7 @@ UNIT_TEST(other_credentials_never_expire)
         assert_false(token_has_expired(bytes_of_text(headers[i]), &watcher, &now));
     }
 }
+
+TEST_MAIN(tokens,
+          TEST(a_token_lasts_as_long_as_its_response_says),
+          TEST(other_credentials_never_expire))

@@ -13,8 +13,9 @@ static bool matches(const char *expected, struct stored_field stored)
     return result;
 }
 
-UNIT_TEST(json_is_compared_by_value)
+static void json_is_compared_by_value(void **state)
 {
+    (void)state;
     static const char *const cases[][3] = {
         /* expected, the same, different */
         {"1", "\"1.0\"", "-1"},
@@ -61,8 +62,9 @@ UNIT_TEST(json_is_compared_by_value)
 
 #define CELL(literal) ((struct stored_field){.data = BYTES_LITERAL(literal), .is_raw = true})
 
-UNIT_TEST(cells_may_be_text_or_binary)
+static void cells_may_be_text_or_binary(void **state)
 {
+    (void)state;
     assert_true(matches("258", CELL("258")));
     assert_true(matches("258", CELL("\0\0\0\0\0\0\1\2")));
     assert_false(matches("258", CELL("\2\1\0\0\0\0\0\0")));
@@ -90,3 +92,5 @@ UNIT_TEST(cells_may_be_text_or_binary)
     assert_false(matches("null", CELL("null")));
     assert_false(matches("0", CELL("")));
 }
+
+TEST_MAIN(values, TEST(json_is_compared_by_value), TEST(cells_may_be_text_or_binary))

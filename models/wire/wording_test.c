@@ -4,8 +4,9 @@
 #include "sinks/base/test.h"
 #include "sinks/port/bigquery.h"
 
-UNIT_TEST(a_message_names_the_resource_as_its_service_does)
+static void a_message_names_the_resource_as_its_service_does(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     const char *table = "projects/shop/datasets/{1}/tables/fares";
     assert_string_equal(
@@ -17,3 +18,5 @@ UNIT_TEST(a_message_names_the_resource_as_its_service_does)
     assert_string_equal(text_copy(&texts, wording_fill(&texts, "{1}:{3}.", "projects/p")), "p:.");
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(wording, cmocka_unit_test(a_message_names_the_resource_as_its_service_does))

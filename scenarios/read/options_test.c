@@ -24,8 +24,9 @@ static const struct options_rule rule = {
     .arguments = "SCENARIO...",
 };
 
-UNIT_TEST(options_and_arguments_may_mix)
+static void options_and_arguments_may_mix(void **state)
 {
+    (void)state;
     const char *words[] = {"a", "--seeds", "3-9", "--jobs=4", "b", "--quick", "--shard", "2/3"};
     struct options options;
     char message[OPTION_MESSAGE_SIZE];
@@ -41,8 +42,9 @@ UNIT_TEST(options_and_arguments_may_mix)
     assert_false(option_is_given(&options, OPTION_TRACE));
 }
 
-UNIT_TEST(what_is_not_given_has_its_default)
+static void what_is_not_given_has_its_default(void **state)
 {
+    (void)state;
     const char *words[] = {"a"};
     struct options options;
     char message[OPTION_MESSAGE_SIZE];
@@ -55,8 +57,9 @@ UNIT_TEST(what_is_not_given_has_its_default)
     assert_null(options.json);
 }
 
-UNIT_TEST(one_allowed_processor_gives_one_job)
+static void one_allowed_processor_gives_one_job(void **state)
 {
+    (void)state;
     const char *words[] = {"a"};
     struct options options;
     char message[OPTION_MESSAGE_SIZE];
@@ -71,8 +74,9 @@ UNIT_TEST(one_allowed_processor_gives_one_job)
     assert_int_equal(options.jobs, 1);
 }
 
-UNIT_TEST(behind_two_dashes_all_words_are_arguments)
+static void behind_two_dashes_all_words_are_arguments(void **state)
 {
+    (void)state;
     const char *words[] = {"--", "--seeds"};
     struct options options;
     char message[OPTION_MESSAGE_SIZE];
@@ -83,8 +87,9 @@ UNIT_TEST(behind_two_dashes_all_words_are_arguments)
 
 /* Goal: every refusal names argument, value and what is allowed, in one line. Method: one bad
  * command line per kind of mistake, with what its message must hold. */
-UNIT_TEST(bad_usage_gets_one_line_that_says_what_is_allowed)
+static void bad_usage_gets_one_line_that_says_what_is_allowed(void **state)
 {
+    (void)state;
     static const struct {
         const char *words[4];
         const char *parts[3];
@@ -125,8 +130,9 @@ UNIT_TEST(bad_usage_gets_one_line_that_says_what_is_allowed)
     }
 }
 
-UNIT_TEST(a_long_word_does_not_break_the_message)
+static void a_long_word_does_not_break_the_message(void **state)
 {
+    (void)state;
     char word[2000];
     const char *words[] = {"a", word};
     struct options options;
@@ -138,3 +144,11 @@ UNIT_TEST(a_long_word_does_not_break_the_message)
     assert_int_equal(options_parse(&rule, words, 2, &options, message), ERR_INVALID);
     assert_true(strlen(message) < OPTION_MESSAGE_SIZE);
 }
+
+TEST_MAIN(options,
+          TEST(options_and_arguments_may_mix),
+          TEST(what_is_not_given_has_its_default),
+          TEST(one_allowed_processor_gives_one_job),
+          TEST(behind_two_dashes_all_words_are_arguments),
+          TEST(bad_usage_gets_one_line_that_says_what_is_allowed),
+          TEST(a_long_word_does_not_break_the_message))

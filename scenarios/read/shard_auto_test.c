@@ -9,7 +9,7 @@
     "SLURM_ARRAY_TASK_ID=" #id " SLURM_ARRAY_TASK_MIN=" #min " SLURM_ARRAY_TASK_MAX=" #max         \
     " SLURM_ARRAY_TASK_STEP=" #step " SLURM_ARRAY_TASK_COUNT=" #count
 
-UNIT_TEST(the_environment_gives_the_shard_or_a_cause)
+static void the_environment_gives_the_shard_or_a_cause(void **state)
 {
     static const struct {
         const char *environment;
@@ -46,3 +46,5 @@ UNIT_TEST(the_environment_gives_the_shard_or_a_cause)
     }
     assert_int_equal(workshop_close(state), 0);
 }
+
+TEST_MAIN(shard_auto, TEST(the_environment_gives_the_shard_or_a_cause))

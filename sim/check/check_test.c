@@ -8,7 +8,7 @@
 #define CHECK_SINK "\"$SINKPROOF\" check "
 
 /* Each bug needs another part of the generator. */
-TEST_IN_WORKSHOP(bugs_in_the_template_are_found_and_replay)
+static void bugs_in_the_template_are_found_and_replay(void **state)
 {
     static const struct {
         const char *old;
@@ -61,7 +61,7 @@ TEST_IN_WORKSHOP(bugs_in_the_template_are_found_and_replay)
     }
 }
 
-TEST_IN_WORKSHOP(a_verdict_does_not_depend_on_the_names_of_options)
+static void a_verdict_does_not_depend_on_the_names_of_options(void **state)
 {
     static const char *const keys[][2] = {{"\"request_timeout\"", "\"a\""},
                                           {"\"retry_initial_backoff\"", "\"b\""},
@@ -91,7 +91,7 @@ TEST_IN_WORKSHOP(a_verdict_does_not_depend_on_the_names_of_options)
     }
 }
 
-TEST_IN_WORKSHOP(a_self_check_needs_no_other_program)
+static void a_self_check_needs_no_other_program(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(
@@ -112,7 +112,7 @@ TEST_IN_WORKSHOP(a_self_check_needs_no_other_program)
         3);
 }
 
-TEST_IN_WORKSHOP(lifting_conditions_shows_which_are_needed)
+static void lifting_conditions_shows_which_are_needed(void **state)
 {
     workshop_must(*state, CHECK_SINK "database-upsert --without deterministic-values", 1);
     workshop_says(*state, "outside the condition deterministic-values");
@@ -127,7 +127,7 @@ TEST_IN_WORKSHOP(lifting_conditions_shows_which_are_needed)
     workshop_must(*state, "sed -n 's/^ *replay: //p' report | grep deterministic-values | sh", 1);
 }
 
-TEST_IN_WORKSHOP(steering_does_not_depend_on_workers_or_shards)
+static void steering_does_not_depend_on_workers_or_shards(void **state)
 {
     workshop_must(
         *state,
@@ -140,7 +140,7 @@ TEST_IN_WORKSHOP(steering_does_not_depend_on_workers_or_shards)
         0);
 }
 
-TEST_IN_WORKSHOP(a_saved_failure_holds_its_records)
+static void a_saved_failure_holds_its_records(void **state)
 {
     workshop_must(*state,
                   "printf 'id;name\\r\\n1;a\\r\\n2;b\\r\\n' | gzip | " CHECK_SINK
@@ -167,7 +167,7 @@ TEST_IN_WORKSHOP(a_saved_failure_holds_its_records)
     workshop_says(*state, "broken: ");
 }
 
-TEST_IN_WORKSHOP(shards_merge_to_the_result_of_one_process)
+static void shards_merge_to_the_result_of_one_process(void **state)
 {
     workshop_must(
         *state,
@@ -180,7 +180,7 @@ TEST_IN_WORKSHOP(shards_merge_to_the_result_of_one_process)
     workshop_must(*state, "\"$SINKPROOF\" merge 1.json other.json", 2);
 }
 
-TEST_IN_WORKSHOP(a_pass_names_its_scope_and_needs_a_written_record)
+static void a_pass_names_its_scope_and_needs_a_written_record(void **state)
 {
     workshop_must(
         *state,
@@ -214,7 +214,7 @@ TEST_IN_WORKSHOP(a_pass_names_its_scope_and_needs_a_written_record)
     workshop_says(*state, "inconclusive");
 }
 
-TEST_IN_WORKSHOP(records_whose_keys_leave_the_scope_are_reported)
+static void records_whose_keys_leave_the_scope_are_reported(void **state)
 {
     workshop_must(*state, "seq 30 | sed 's/.*/{\"id\": &, \"kind\": \"same\"}/' >rows.jsonl", 0);
     workshop_must(*state,
@@ -229,7 +229,7 @@ TEST_IN_WORKSHOP(records_whose_keys_leave_the_scope_are_reported)
 }
 
 /* Thousands of chunks of one record are no livelock. */
-TEST_IN_WORKSHOP(large_records_cause_no_false_alarm)
+static void large_records_cause_no_false_alarm(void **state)
 {
     workshop_must(*state,
                   "echo '[{\"name\": \"a\", \"type\": \"STRING\"}]' >schema.json &&"
@@ -240,7 +240,7 @@ TEST_IN_WORKSHOP(large_records_cause_no_false_alarm)
 }
 
 /* A longer interval fills staging caps that the default one never reaches. */
-TEST_IN_WORKSHOP(flink_settings_cause_no_false_alarm)
+static void flink_settings_cause_no_false_alarm(void **state)
 {
     workshop_must(*state,
                   "echo 'execution.checkpointing.interval: 10s' >config.yaml && " CHECK_SINK
@@ -248,7 +248,7 @@ TEST_IN_WORKSHOP(flink_settings_cause_no_false_alarm)
                   0);
 }
 
-TEST_IN_WORKSHOP(no_column_is_added_when_the_user_forbids_it)
+static void no_column_is_added_when_the_user_forbids_it(void **state)
 {
     workshop_must(*state,
                   CHECK_SINK "bigquery-file-loads --seeds 1-400 --set allow_new_fields=false"
@@ -257,7 +257,7 @@ TEST_IN_WORKSHOP(no_column_is_added_when_the_user_forbids_it)
 }
 
 /* The rules make a sink refuse these jobs, unless the user's setting makes them acceptable again. */
-TEST_IN_WORKSHOP(no_refusal_is_expected_of_settings_that_are_sound)
+static void no_refusal_is_expected_of_settings_that_are_sound(void **state)
 {
     workshop_must(
         *state, CHECK_SINK "bigquery-exactly-once --seeds 629-728 --set engine.bounded=false", 0);
@@ -270,7 +270,7 @@ TEST_IN_WORKSHOP(no_refusal_is_expected_of_settings_that_are_sound)
 }
 
 /* Staged files live for an hour in some scenarios, so they expire while the restored job loads them. */
-TEST_IN_WORKSHOP(a_file_that_expires_in_its_load_job_is_an_allowed_stop)
+static void a_file_that_expires_in_its_load_job_is_an_allowed_stop(void **state)
 {
     workshop_must(
         *state,
@@ -282,7 +282,7 @@ TEST_IN_WORKSHOP(a_file_that_expires_in_its_load_job_is_an_allowed_stop)
     workshop_says(*state, "staging-kept");
 }
 
-TEST_IN_WORKSHOP(rare_lawful_runs_cause_no_false_alarm)
+static void rare_lawful_runs_cause_no_false_alarm(void **state)
 {
     workshop_must(*state,
                   "for run in \"$ROOT\"/scenarios/corpus/check/*.json; do"
@@ -290,7 +290,7 @@ TEST_IN_WORKSHOP(rare_lawful_runs_cause_no_false_alarm)
                   0);
 }
 
-TEST_IN_WORKSHOP(a_baseline_excuses_a_known_failure)
+static void a_baseline_excuses_a_known_failure(void **state)
 {
     workshop_must(
         *state, CHECK_SINK "wrong-random-key --seeds 1-100 --json old.json --junit old.xml", 1);
@@ -299,7 +299,7 @@ TEST_IN_WORKSHOP(a_baseline_excuses_a_known_failure)
     workshop_says(*state, "0 new");
 }
 
-TEST_IN_WORKSHOP(bad_arguments_are_named)
+static void bad_arguments_are_named(void **state)
 {
     static const char *const cases[][2] = {
         {"no-such-sink", "no such sink"},
@@ -317,3 +317,22 @@ TEST_IN_WORKSHOP(bad_arguments_are_named)
         workshop_says(workshop, cases[i][1]);
     }
 }
+
+TEST_MAIN(check,
+          WORKSHOP_TEST(bugs_in_the_template_are_found_and_replay),
+          WORKSHOP_TEST(a_verdict_does_not_depend_on_the_names_of_options),
+          WORKSHOP_TEST(a_self_check_needs_no_other_program),
+          WORKSHOP_TEST(lifting_conditions_shows_which_are_needed),
+          WORKSHOP_TEST(steering_does_not_depend_on_workers_or_shards),
+          WORKSHOP_TEST(a_saved_failure_holds_its_records),
+          WORKSHOP_TEST(shards_merge_to_the_result_of_one_process),
+          WORKSHOP_TEST(a_pass_names_its_scope_and_needs_a_written_record),
+          WORKSHOP_TEST(records_whose_keys_leave_the_scope_are_reported),
+          WORKSHOP_TEST(large_records_cause_no_false_alarm),
+          WORKSHOP_TEST(flink_settings_cause_no_false_alarm),
+          WORKSHOP_TEST(no_column_is_added_when_the_user_forbids_it),
+          WORKSHOP_TEST(no_refusal_is_expected_of_settings_that_are_sound),
+          WORKSHOP_TEST(a_file_that_expires_in_its_load_job_is_an_allowed_stop),
+          WORKSHOP_TEST(rare_lawful_runs_cause_no_false_alarm),
+          WORKSHOP_TEST(a_baseline_excuses_a_known_failure),
+          WORKSHOP_TEST(bad_arguments_are_named))

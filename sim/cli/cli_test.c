@@ -66,7 +66,7 @@ static void assert_one_line_with(const struct workshop *workshop, const char *co
     }
 }
 
-TEST_IN_WORKSHOP(bad_usage_is_status_2_with_one_line)
+static void bad_usage_is_status_2_with_one_line(void **state)
 {
     struct workshop *workshop = *state;
     static const struct {
@@ -103,7 +103,7 @@ TEST_IN_WORKSHOP(bad_usage_is_status_2_with_one_line)
     assert_status(workshop, "", 2);
 }
 
-TEST_IN_WORKSHOP(help_version_and_lists_are_status_0)
+static void help_version_and_lists_are_status_0(void **state)
 {
     struct workshop *workshop = *state;
     static const char *const lines[] = {
@@ -132,7 +132,7 @@ TEST_IN_WORKSHOP(help_version_and_lists_are_status_0)
     assert_non_null(strstr(workshop->output, HOLDS "\n"));
 }
 
-TEST_IN_WORKSHOP(a_sweep_ends_with_the_status_of_its_expectation)
+static void a_sweep_ends_with_the_status_of_its_expectation(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop, "run " HOLDS " --seeds 1-60", 0);
@@ -168,7 +168,7 @@ static const char *without_times(struct workshop *workshop, const char *name)
     return kept;
 }
 
-TEST_IN_WORKSHOP(the_number_of_workers_changes_nothing)
+static void the_number_of_workers_changes_nothing(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop, "run " FAILS " --seeds 5-90 --jobs 1 --json @one", 0);
@@ -176,7 +176,7 @@ TEST_IN_WORKSHOP(the_number_of_workers_changes_nothing)
     assert_string_equal(without_times(workshop, "one"), without_times(workshop, "three"));
 }
 
-TEST_IN_WORKSHOP(shards_merge_to_the_whole)
+static void shards_merge_to_the_whole(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop, "run " FAILS " " HOLDS " --seeds 1-100 --json @whole", 0);
@@ -192,7 +192,7 @@ TEST_IN_WORKSHOP(shards_merge_to_the_whole)
     assert_status(workshop, "merge @s1 @s2 @s3 @s1", 2);
 }
 
-TEST_IN_WORKSHOP(a_damaged_file_of_results_is_status_2)
+static void a_damaged_file_of_results_is_status_2(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop, "run " HOLDS " --seeds 1-10 --json @results", 0);
@@ -209,7 +209,7 @@ TEST_IN_WORKSHOP(a_damaged_file_of_results_is_status_2)
     assert_status(workshop, "merge @odd", 2);
 }
 
-TEST_IN_WORKSHOP(a_damaged_scenario_is_status_2)
+static void a_damaged_scenario_is_status_2(void **state)
 {
     struct workshop *workshop = *state;
     workshop_write(workshop, "cut.json", "{\"schema\": 1, \"sink\": {\"type\": ");
@@ -219,7 +219,7 @@ TEST_IN_WORKSHOP(a_damaged_scenario_is_status_2)
 }
 
 /* Goal: who sets a limit too low is told which, and no verdict is made up. */
-TEST_IN_WORKSHOP(a_limit_is_status_4_and_one_line_that_names_it)
+static void a_limit_is_status_4_and_one_line_that_names_it(void **state)
 {
     struct workshop *workshop = *state;
     workshop_write(workshop,
@@ -237,7 +237,7 @@ TEST_IN_WORKSHOP(a_limit_is_status_4_and_one_line_that_names_it)
         strstr(workshop->output, "\n  memory is used up: budgets.arena_bytes is 65536"));
 }
 
-TEST_IN_WORKSHOP(a_seed_replays_shrinks_and_its_tape_replays)
+static void a_seed_replays_shrinks_and_its_tape_replays(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop, "replay " FAILS " --seed 1", 0);
@@ -259,7 +259,7 @@ TEST_IN_WORKSHOP(a_seed_replays_shrinks_and_its_tape_replays)
     assert_status(workshop, "replay " FAILS " --tape @tape --until 20 --break", 133);
 }
 
-TEST_IN_WORKSHOP(a_tape_that_was_cut_is_status_2)
+static void a_tape_that_was_cut_is_status_2(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop, "shrink " FAILS " --seed 1 -o @tape", 0);
@@ -271,7 +271,7 @@ TEST_IN_WORKSHOP(a_tape_that_was_cut_is_status_2)
     assert_one_line_with(workshop, parts);
 }
 
-TEST_IN_WORKSHOP(a_tape_that_no_run_follows_fails_when_strict)
+static void a_tape_that_no_run_follows_fails_when_strict(void **state)
 {
     struct workshop *workshop = *state;
     workshop_write(workshop,
@@ -283,7 +283,7 @@ TEST_IN_WORKSHOP(a_tape_that_no_run_follows_fails_when_strict)
     assert_status(workshop, "replay " HOLDS " --tape @tape --strict", 1);
 }
 
-TEST_IN_WORKSHOP(what_breaks_nothing_cannot_be_shrunk)
+static void what_breaks_nothing_cannot_be_shrunk(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop, "shrink " HOLDS " --seed 1", 1);
@@ -292,7 +292,7 @@ TEST_IN_WORKSHOP(what_breaks_nothing_cannot_be_shrunk)
 }
 
 /* Goal: --out keeps what a report promises. Method: replay by the command that was kept. */
-TEST_IN_WORKSHOP(kept_failures_can_be_replayed)
+static void kept_failures_can_be_replayed(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop, "run " FAILS " --seeds 1-5 --out @kept", 0);
@@ -309,7 +309,7 @@ TEST_IN_WORKSHOP(kept_failures_can_be_replayed)
 
 /* Goal: marks that no scenario reaches fail the command, and are told. Method: one scenario, which can
  * reach some of the catalogue only. */
-TEST_IN_WORKSHOP(marks_that_no_scenario_reaches_are_status_1)
+static void marks_that_no_scenario_reaches_are_status_1(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop, "marks " HOLDS " --seeds 1-20 --json @marks", 1);
@@ -327,7 +327,7 @@ TEST_IN_WORKSHOP(marks_that_no_scenario_reaches_are_status_1)
 
 /* Goal: a scenario that does not reach what it must fails the command. Method: the calm run reaches an
  * effect and no pause; a sweep of fewer seeds than the scenario has is not asked. */
-TEST_IN_WORKSHOP(a_scenario_that_misses_a_mark_that_it_must_reach_is_told)
+static void a_scenario_that_misses_a_mark_that_it_must_reach_is_told(void **state)
 {
     struct workshop *workshop = *state;
     static const char missed[] = ": must reach link.paused, and none of 20 runs does\n";
@@ -347,7 +347,7 @@ TEST_IN_WORKSHOP(a_scenario_that_misses_a_mark_that_it_must_reach_is_told)
 
 /* Goal: what timing says of a rule can be gated on, and what it keeps shows the failure again. Method: a
  * scenario whose unit is 0.2 s short, and the one beside it that has 0.8 s to spare. */
-TEST_IN_WORKSHOP(a_margin_decides_the_status_and_its_run_is_kept)
+static void a_margin_decides_the_status_and_its_run_is_kept(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop,
@@ -365,7 +365,7 @@ TEST_IN_WORKSHOP(a_margin_decides_the_status_and_its_run_is_kept)
 }
 
 /* Goal: a figure is measured, and is in the file. */
-TEST_IN_WORKSHOP(a_figure_is_a_claim)
+static void a_figure_is_a_claim(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop, "matrix TM-1.GN-TX TM-2.GN-TX --json @claims", 0);
@@ -376,7 +376,7 @@ TEST_IN_WORKSHOP(a_figure_is_a_claim)
 
 /* Goal: a rare mark leaves a tape that shows it. Method: a list of marks and tapes is kept; a sweep of
  * the seed of the first tape reaches the mark, and its tape gives a run. */
-TEST_IN_WORKSHOP(rare_marks_leave_a_tape)
+static void rare_marks_leave_a_tape(void **state)
 {
     struct workshop *workshop = *state;
     char mark[64];
@@ -400,7 +400,7 @@ TEST_IN_WORKSHOP(rare_marks_leave_a_tape)
     assert_status(workshop, text_format(&workshop->texts, "replay " HOLDS " --tape @%s", tape), 0);
 }
 
-TEST_IN_WORKSHOP(a_claim_is_certified)
+static void a_claim_is_certified(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop, "matrix CT-EO-7 EA-9.CT-EO-16 --seeds 1-200", 0);
@@ -412,7 +412,7 @@ TEST_IN_WORKSHOP(a_claim_is_certified)
     assert_non_null(strstr(workshop->output, "1 of 1 claims as expected"));
 }
 
-TEST_IN_WORKSHOP(a_claim_counts_the_mutants_that_were_killed_on_it)
+static void a_claim_counts_the_mutants_that_were_killed_on_it(void **state)
 {
     struct workshop *workshop = *state;
     workshop_write(workshop,
@@ -430,7 +430,7 @@ TEST_IN_WORKSHOP(a_claim_counts_the_mutants_that_were_killed_on_it)
     assert_status(workshop, "matrix CT-AL-2 --mutants @claims", 2);
 }
 
-TEST_IN_WORKSHOP(seeds_may_come_from_a_text_or_the_clock)
+static void seeds_may_come_from_a_text_or_the_clock(void **state)
 {
     struct workshop *workshop = *state;
     assert_status(workshop, "run " HOLDS " --seeds 1-20 --seed-from 3f2c1ab --json @a", 0);
@@ -438,3 +438,26 @@ TEST_IN_WORKSHOP(seeds_may_come_from_a_text_or_the_clock)
     assert_string_equal(without_times(workshop, "a"), without_times(workshop, "b"));
     assert_status(workshop, "run " HOLDS " --for 100ms", 0);
 }
+
+TEST_MAIN(cli,
+          WORKSHOP_TEST(bad_usage_is_status_2_with_one_line),
+          WORKSHOP_TEST(help_version_and_lists_are_status_0),
+          WORKSHOP_TEST(a_sweep_ends_with_the_status_of_its_expectation),
+          WORKSHOP_TEST(the_number_of_workers_changes_nothing),
+          WORKSHOP_TEST(shards_merge_to_the_whole),
+          WORKSHOP_TEST(a_damaged_file_of_results_is_status_2),
+          WORKSHOP_TEST(a_damaged_scenario_is_status_2),
+          WORKSHOP_TEST(a_limit_is_status_4_and_one_line_that_names_it),
+          WORKSHOP_TEST(a_seed_replays_shrinks_and_its_tape_replays),
+          WORKSHOP_TEST(a_tape_that_was_cut_is_status_2),
+          WORKSHOP_TEST(a_tape_that_no_run_follows_fails_when_strict),
+          WORKSHOP_TEST(what_breaks_nothing_cannot_be_shrunk),
+          WORKSHOP_TEST(kept_failures_can_be_replayed),
+          WORKSHOP_TEST(marks_that_no_scenario_reaches_are_status_1),
+          WORKSHOP_TEST(a_scenario_that_misses_a_mark_that_it_must_reach_is_told),
+          WORKSHOP_TEST(a_margin_decides_the_status_and_its_run_is_kept),
+          WORKSHOP_TEST(a_figure_is_a_claim),
+          WORKSHOP_TEST(rare_marks_leave_a_tape),
+          WORKSHOP_TEST(a_claim_is_certified),
+          WORKSHOP_TEST(a_claim_counts_the_mutants_that_were_killed_on_it),
+          WORKSHOP_TEST(seeds_may_come_from_a_text_or_the_clock))

@@ -19,7 +19,7 @@ static void build_pair(struct workshop *workshop, const char *old, const char *n
 
 /* Goal: the first event that differs is named, with both lines, the choice before it, and commands
  * that show it. Method: a sink that answers barriers early; run the commands that are printed. */
-TEST_IN_WORKSHOP(a_changed_sink_is_found_at_its_first_event)
+static void a_changed_sink_is_found_at_its_first_event(void **state)
 {
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -41,7 +41,7 @@ TEST_IN_WORKSHOP(a_changed_sink_is_found_at_its_first_event)
 
 /* Goal: a difference that no journal entry shows is told as such. Method: a pause without a window,
  * in which nothing is drawn. */
-TEST_IN_WORKSHOP(a_difference_within_is_told_as_such)
+static void a_difference_within_is_told_as_such(void **state)
 {
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -53,7 +53,7 @@ TEST_IN_WORKSHOP(a_difference_within_is_told_as_such)
 }
 
 /* Goal: a side that crashes differs where it does. */
-TEST_IN_WORKSHOP(a_crash_differs_where_it_happens)
+static void a_crash_differs_where_it_happens(void **state)
 {
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -63,7 +63,7 @@ TEST_IN_WORKSHOP(a_crash_differs_where_it_happens)
     workshop_says(workshop, " crash signal ");
 }
 
-TEST_IN_WORKSHOP(the_same_comes_out_the_same)
+static void the_same_comes_out_the_same(void **state)
 {
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -77,7 +77,7 @@ TEST_IN_WORKSHOP(the_same_comes_out_the_same)
 
 /* Goal: another build is told from this one, at an event of the run. Method: two seeds pose as two
  * builds, by a program that passes all on to the binary but the seeds, which it shifts by one. */
-TEST_IN_WORKSHOP(another_build_is_told_from_this_one)
+static void another_build_is_told_from_this_one(void **state)
 {
     struct workshop *workshop = *state;
     workshop_write(workshop,
@@ -100,7 +100,7 @@ TEST_IN_WORKSHOP(another_build_is_told_from_this_one)
     workshop_says(workshop, "./build replay cloudtasks/exactly-once-small --seed 1 ");
 }
 
-TEST_IN_WORKSHOP(bad_usage_is_status_2)
+static void bad_usage_is_status_2(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$SINKPROOF\" diff cloudtasks/exactly-once-small", 2);
@@ -112,3 +112,11 @@ TEST_IN_WORKSHOP(bad_usage_is_status_2)
     workshop_must(workshop, "\"$SINKPROOF\" diff none --with \"$SINKPROOF\"", 2);
     workshop_says(workshop, "no such scenario");
 }
+
+TEST_MAIN(diff,
+          WORKSHOP_TEST(a_changed_sink_is_found_at_its_first_event),
+          WORKSHOP_TEST(a_difference_within_is_told_as_such),
+          WORKSHOP_TEST(a_crash_differs_where_it_happens),
+          WORKSHOP_TEST(the_same_comes_out_the_same),
+          WORKSHOP_TEST(another_build_is_told_from_this_one),
+          WORKSHOP_TEST(bad_usage_is_status_2))

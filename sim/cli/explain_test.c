@@ -12,7 +12,7 @@
 #define FAILS   "cloudtasks/exactly-once-ct-eo-6"
 #define EXPLAIN "$SINKPROOF explain " FAILS " --seed 24 "
 
-TEST_IN_WORKSHOP(it_fits_a_screen_and_says_all_parts)
+static void it_fits_a_screen_and_says_all_parts(void **state)
 {
     static const char *const parts[] = {
         FAILS " breaks exactly-once-write: duplicate: record 8 was written 2 times",
@@ -43,7 +43,7 @@ TEST_IN_WORKSHOP(it_fits_a_screen_and_says_all_parts)
 
 /* Goal: what does as well does as well. Method: put each choice that explain names into the place of
  * the tape's own, and run. */
-TEST_IN_WORKSHOP(what_does_as_well_fails_in_its_place)
+static void what_does_as_well_fails_in_its_place(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, EXPLAIN "-o minimal.tape --json why.json", 0);
@@ -62,7 +62,7 @@ TEST_IN_WORKSHOP(what_does_as_well_fails_in_its_place)
 
 /* Goal: the run that is called passing passes, and the runs part where it says. Method: replay both
  * and compare their traces. */
-TEST_IN_WORKSHOP(the_twin_passes_and_parts_where_it_says)
+static void the_twin_passes_and_parts_where_it_says(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, EXPLAIN "-o minimal.tape --json why.json", 0);
@@ -82,7 +82,7 @@ TEST_IN_WORKSHOP(the_twin_passes_and_parts_where_it_says)
 
 /* Goal: only a run that passes is called one. Method: a tape that was hardly shrunk, of which most
  * choices can be left out and the run fails as before. */
-TEST_IN_WORKSHOP(leaving_out_what_is_free_is_no_twin)
+static void leaving_out_what_is_free_is_no_twin(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, EXPLAIN "--attempts 1 --json why.json", 0);
@@ -95,7 +95,7 @@ TEST_IN_WORKSHOP(leaving_out_what_is_free_is_no_twin)
     workshop_must(workshop, "grep 'choices, digest' passes && ! grep broken passes", 0);
 }
 
-TEST_IN_WORKSHOP(what_cannot_be_explained_is_said)
+static void what_cannot_be_explained_is_said(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "$SINKPROOF explain cloudtasks/exactly-once-small --seed 1", 1);
@@ -109,7 +109,7 @@ TEST_IN_WORKSHOP(what_cannot_be_explained_is_said)
 }
 
 /* Goal: a budget is told. Method: few runs. */
-TEST_IN_WORKSHOP(what_was_not_tried_is_said)
+static void what_was_not_tried_is_said(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -120,3 +120,11 @@ TEST_IN_WORKSHOP(what_was_not_tried_is_said)
     workshop_must(workshop, "$SINKPROOF explain " FAILS " --tape minimal.tape --attempts 20", 0);
     workshop_says(workshop, "decided: unknown; the last ");
 }
+
+TEST_MAIN(explain,
+          WORKSHOP_TEST(it_fits_a_screen_and_says_all_parts),
+          WORKSHOP_TEST(what_does_as_well_fails_in_its_place),
+          WORKSHOP_TEST(the_twin_passes_and_parts_where_it_says),
+          WORKSHOP_TEST(leaving_out_what_is_free_is_no_twin),
+          WORKSHOP_TEST(what_cannot_be_explained_is_said),
+          WORKSHOP_TEST(what_was_not_tried_is_said))

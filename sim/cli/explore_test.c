@@ -22,7 +22,7 @@
 
 /* Goal: the same certificate however the runs are made. Method: one worker and five, from snapshots
  * and from the beginning. */
-TEST_IN_WORKSHOP(the_result_depends_on_neither_jobs_nor_snapshots)
+static void the_result_depends_on_neither_jobs_nor_snapshots(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$SINKPROOF\" explore " MANY " --jobs 1 --json a.json", 0);
@@ -42,7 +42,7 @@ TEST_IN_WORKSHOP(the_result_depends_on_neither_jobs_nor_snapshots)
 }
 
 /* Goal: merged shards are the whole, also in what is distinct and in what was found first. */
-TEST_IN_WORKSHOP(merged_shards_are_the_whole)
+static void merged_shards_are_the_whole(void **state)
 {
     struct workshop *workshop = *state;
     for (const char *const *what =
@@ -74,7 +74,7 @@ TEST_IN_WORKSHOP(merged_shards_are_the_whole)
 
 /* Goal: a stop by force at any time loses nothing and counts nothing twice. Method: kill it again and
  * again, a little later each time, until a life is long enough; then compare. */
-TEST_IN_WORKSHOP(a_killed_exploration_goes_on_to_the_same_result)
+static void a_killed_exploration_goes_on_to_the_same_result(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$SINKPROOF\" explore " MANY " --json whole.json", 0);
@@ -93,7 +93,7 @@ TEST_IN_WORKSHOP(a_killed_exploration_goes_on_to_the_same_result)
     workshop_must(workshop, "cmp parts.json again.json", 0);
 }
 
-TEST_IN_WORKSHOP(a_limit_of_runs_is_a_pause)
+static void a_limit_of_runs_is_a_pause(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$SINKPROOF\" explore " FAILS " --deviations 1 --json whole.json", 0);
@@ -120,7 +120,7 @@ TEST_IN_WORKSHOP(a_limit_of_runs_is_a_pause)
     workshop_says(workshop, "missing: 49 of 236 runs with 1 deviations were made");
 }
 
-TEST_IN_WORKSHOP(a_frontier_that_is_not_whole_is_refused_in_one_line)
+static void a_frontier_that_is_not_whole_is_refused_in_one_line(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -165,7 +165,7 @@ TEST_IN_WORKSHOP(a_frontier_that_is_not_whole_is_refused_in_one_line)
 
 /* Goal: the first failure is minimal, and its line makes it again. Method: a scenario that one lost
  * answer breaks; the command that is printed, in a shell. */
-TEST_IN_WORKSHOP(a_violation_is_told_with_its_fewest_choices_and_replays)
+static void a_violation_is_told_with_its_fewest_choices_and_replays(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$SINKPROOF\" explore " FAILS " --deviations 1 >said", 0);
@@ -183,7 +183,7 @@ TEST_IN_WORKSHOP(a_violation_is_told_with_its_fewest_choices_and_replays)
 
 /* Goal: a search that is to stop at a violation makes no run behind it, and none when it is asked again.
  * Method: the calm run, the only one without deviations, breaks a scenario. */
-TEST_IN_WORKSHOP(a_calm_run_that_breaks_is_the_last_one_of_a_search_that_stops)
+static void a_calm_run_that_breaks_is_the_last_one_of_a_search_that_stops(void **state)
 {
     struct workshop *workshop = *state;
     for (uint32_t i = 0; i < 2; i++) {
@@ -198,7 +198,7 @@ TEST_IN_WORKSHOP(a_calm_run_that_breaks_is_the_last_one_of_a_search_that_stops)
 
 /* Goal: a sink that crashes costs the run in which it does, and no other. Method: one that dies where its
  * timer fires, with one worker and with four. */
-TEST_IN_WORKSHOP(a_run_that_crashes_the_sink_is_a_violation_among_the_others)
+static void a_run_that_crashes_the_sink_is_a_violation_among_the_others(void **state)
 {
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -223,7 +223,7 @@ TEST_IN_WORKSHOP(a_run_that_crashes_the_sink_is_a_violation_among_the_others)
     workshop_must(workshop, "sed -n 's/^ *replay: //p' said >again && sh ./again", 1);
 }
 
-TEST_IN_WORKSHOP(crashes_are_tried_at_every_point_and_twice)
+static void crashes_are_tried_at_every_point_and_twice(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$SINKPROOF\" explore " MANY " >said", 0);
@@ -237,7 +237,7 @@ TEST_IN_WORKSHOP(crashes_are_tried_at_every_point_and_twice)
 
 /* Goal: the reference workload goes through the same frontier, workers, files and shards. Method: its
  * small size, whole, in parts, and in shards, each with the published counts. */
-TEST_IN_WORKSHOP(the_states_of_a_system_are_counted_however_the_work_is_cut)
+static void the_states_of_a_system_are_counted_however_the_work_is_cut(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$SINKPROOF\" explore x1-s --json whole.json", 0);
@@ -256,7 +256,7 @@ TEST_IN_WORKSHOP(the_states_of_a_system_are_counted_however_the_work_is_cut)
     workshop_must(workshop, "\"$SINKPROOF\" explore " HOLDS " --resume kept", 2);
 }
 
-TEST_IN_WORKSHOP(bad_usage_is_one_line_and_status_2)
+static void bad_usage_is_one_line_and_status_2(void **state)
 {
     struct workshop *workshop = *state;
     for (const char *const *words = (const char *const[]){HOLDS " --deviations 9",
@@ -303,7 +303,7 @@ static void resume_old_frontier(struct workshop *workshop, const char *magic, co
     workshop_says(workshop, "1 runs, 1 counted");
 }
 
-TEST_IN_WORKSHOP(a_frontier_of_an_earlier_release_is_explored_again)
+static void a_frontier_of_an_earlier_release_is_explored_again(void **state)
 {
     resume_old_frontier(*state,
                         "sinkproof-frontier 1\n",
@@ -316,3 +316,17 @@ TEST_IN_WORKSHOP(a_frontier_of_an_earlier_release_is_explored_again)
                         "build=1 crash_points=0");
     workshop_says(*state, "was written by an earlier release");
 }
+
+TEST_MAIN(explore,
+          WORKSHOP_TEST(the_result_depends_on_neither_jobs_nor_snapshots),
+          WORKSHOP_TEST(merged_shards_are_the_whole),
+          WORKSHOP_TEST(a_killed_exploration_goes_on_to_the_same_result),
+          WORKSHOP_TEST(a_limit_of_runs_is_a_pause),
+          WORKSHOP_TEST(a_frontier_that_is_not_whole_is_refused_in_one_line),
+          WORKSHOP_TEST(a_violation_is_told_with_its_fewest_choices_and_replays),
+          WORKSHOP_TEST(a_calm_run_that_breaks_is_the_last_one_of_a_search_that_stops),
+          WORKSHOP_TEST(a_run_that_crashes_the_sink_is_a_violation_among_the_others),
+          WORKSHOP_TEST(crashes_are_tried_at_every_point_and_twice),
+          WORKSHOP_TEST(the_states_of_a_system_are_counted_however_the_work_is_cut),
+          WORKSHOP_TEST(bad_usage_is_one_line_and_status_2),
+          WORKSHOP_TEST(a_frontier_of_an_earlier_release_is_explored_again))

@@ -26,7 +26,7 @@ static void sweep_fails(struct workshop *workshop, const char *bug, const char *
                   1);
 }
 
-TEST_IN_WORKSHOP(a_sink_that_crashes_is_a_violation_with_a_tape)
+static void a_sink_that_crashes_is_a_violation_with_a_tape(void **state)
 {
     struct workshop *workshop = *state;
     sweep_fails(workshop, "if (answer->outcome != PORT_OUTCOME_OK) { __builtin_trap(); }", "1-40");
@@ -36,10 +36,14 @@ TEST_IN_WORKSHOP(a_sink_that_crashes_is_a_violation_with_a_tape)
     workshop_says(workshop, "decided by: ");
 }
 
-TEST_IN_WORKSHOP(a_sink_that_hangs_is_a_violation_with_its_seed)
+static void a_sink_that_hangs_is_a_violation_with_its_seed(void **state)
 {
     struct workshop *workshop = *state;
     sweep_fails(workshop, "if (answer->outcome != PORT_OUTCOME_OK) { for (;;) {} }", "1-2");
     workshop_says(workshop, "broken: hang");
     workshop_says(workshop, "2 runs");
 }
+
+TEST_MAIN(guard,
+          WORKSHOP_TEST(a_sink_that_crashes_is_a_violation_with_a_tape),
+          WORKSHOP_TEST(a_sink_that_hangs_is_a_violation_with_its_seed))

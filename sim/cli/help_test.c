@@ -4,7 +4,7 @@
 #include "sim/os/workshop_testkit.h"
 #include "sinks/base/test.h"
 
-TEST_IN_WORKSHOP(check_starts_with_examples_and_groups_every_flag)
+static void check_starts_with_examples_and_groups_every_flag(void **state)
 {
     workshop_must(*state, "$SINKPROOF help check >help", 0);
     workshop_must(*state, "test $(head -5 help | grep -c '^  sinkproof check ') = 4", 0);
@@ -13,7 +13,7 @@ TEST_IN_WORKSHOP(check_starts_with_examples_and_groups_every_flag)
     workshop_must(*state, "grep -E '.{101}' help", 1);
 }
 
-TEST_IN_WORKSHOP(the_short_help_fits_a_screen_and_each_kind_has_its_own)
+static void the_short_help_fits_a_screen_and_each_kind_has_its_own(void **state)
 {
     workshop_must(*state, "$SINKPROOF check --help >help && test $(wc -l <help) -le 24", 0);
     workshop_must(
@@ -23,7 +23,7 @@ TEST_IN_WORKSHOP(the_short_help_fits_a_screen_and_each_kind_has_its_own)
     workshop_says(*state, "= --flink\n");
 }
 
-TEST_IN_WORKSHOP(the_overview_has_the_everyday_commands_and_points_to_the_rest)
+static void the_overview_has_the_everyday_commands_and_points_to_the_rest(void **state)
 {
     workshop_must(*state, "$SINKPROOF help | awk '/^  [^ ]/ { print $1 }' | xargs echo =", 0);
     workshop_says(*state, "= init check show accept replay new-sink help\n");
@@ -31,7 +31,7 @@ TEST_IN_WORKSHOP(the_overview_has_the_everyday_commands_and_points_to_the_rest)
     workshop_must(*state, "$SINKPROOF help all | grep '^  serve '", 0);
 }
 
-TEST_IN_WORKSHOP(each_flag_is_in_the_help_of_a_command)
+static void each_flag_is_in_the_help_of_a_command(void **state)
 {
     workshop_must(*state,
                   "sed -n 's/^X([A-Z_]*, \"\\(-[a-z-]*\\)\".*/\\1/p' "
@@ -44,7 +44,7 @@ TEST_IN_WORKSHOP(each_flag_is_in_the_help_of_a_command)
         0);
 }
 
-TEST_IN_WORKSHOP(no_description_speaks_of_another_command)
+static void no_description_speaks_of_another_command(void **state)
 {
     workshop_must(
         *state,
@@ -56,7 +56,7 @@ TEST_IN_WORKSHOP(no_description_speaks_of_another_command)
     workshop_must(*state, "$SINKPROOF help check | grep -e '--hang-after.*default 20s$'", 0);
 }
 
-TEST_IN_WORKSHOP(completion_follows_the_help)
+static void completion_follows_the_help(void **state)
 {
     workshop_write(*state,
                    "complete",
@@ -69,3 +69,11 @@ TEST_IN_WORKSHOP(completion_follows_the_help)
         0);
     workshop_says(*state, "<--verbose> <oracles> <pubsub-at-least-once> <>");
 }
+
+TEST_MAIN(help,
+          WORKSHOP_TEST(check_starts_with_examples_and_groups_every_flag),
+          WORKSHOP_TEST(the_short_help_fits_a_screen_and_each_kind_has_its_own),
+          WORKSHOP_TEST(the_overview_has_the_everyday_commands_and_points_to_the_rest),
+          WORKSHOP_TEST(each_flag_is_in_the_help_of_a_command),
+          WORKSHOP_TEST(no_description_speaks_of_another_command),
+          WORKSHOP_TEST(completion_follows_the_help))

@@ -22,7 +22,7 @@ static void install(struct workshop *workshop)
 
 /* Goal: what make install leaves is enough: the example is built out of the tree and certified with
  * 2,000 seeds, and its claim holds. */
-TEST_IN_WORKSHOP(the_installed_example_is_certified)
+static void the_installed_example_is_certified(void **state)
 {
     struct workshop *workshop = *state;
     install(workshop);
@@ -52,7 +52,7 @@ TEST_IN_WORKSHOP(the_installed_example_is_certified)
 }
 
 /* Goal: the scenarios, the manual and the templates are installed, too. */
-TEST_IN_WORKSHOP(the_installation_is_complete)
+static void the_installation_is_complete(void **state)
 {
     struct workshop *workshop = *state;
     install(workshop);
@@ -70,7 +70,7 @@ TEST_IN_WORKSHOP(the_installation_is_complete)
 }
 
 /* Goal: each of these lines matters: without it the sink is caught, by the oracle whose matter it is. */
-TEST_IN_WORKSHOP(a_changed_line_is_caught)
+static void a_changed_line_is_caught(void **state)
 {
     static const struct {
         const char *old;
@@ -105,7 +105,7 @@ TEST_IN_WORKSHOP(a_changed_line_is_caught)
 }
 
 /* Goal: nothing of the user's is overwritten, and a name is one that goes into file names and C. */
-TEST_IN_WORKSHOP(bad_folders_and_names_are_status_2)
+static void bad_folders_and_names_are_status_2(void **state)
 {
     static const char *const commands[] = {
         "\"$SINKPROOF\" new-sink full",
@@ -132,3 +132,9 @@ TEST_IN_WORKSHOP(bad_folders_and_names_are_status_2)
     workshop_must(workshop, "ls full", 0);
     assert_string_equal(workshop->output, "mine\n");
 }
+
+TEST_MAIN(new_sink,
+          WORKSHOP_TEST(the_installed_example_is_certified),
+          WORKSHOP_TEST(the_installation_is_complete),
+          WORKSHOP_TEST(a_changed_line_is_caught),
+          WORKSHOP_TEST(bad_folders_and_names_are_status_2))

@@ -14,7 +14,7 @@
 #define MENDED  "\"$ROOT\"/scenarios/regress/two-long-downtimes.tape"
 
 /* Goal: everything that is kept still is what it was. */
-TEST_IN_WORKSHOP(every_kept_tape_is_in_step_and_as_it_was)
+static void every_kept_tape_is_in_step_and_as_it_was(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$SINKPROOF\" rejudge --strict", 0);
@@ -25,7 +25,7 @@ TEST_IN_WORKSHOP(every_kept_tape_is_in_step_and_as_it_was)
 
 /* Goal: a failure whose draws moved is found near its tape, is not silently green where strictness is
  * asked for, and is kept in its new place with the comments above it. */
-TEST_IN_WORKSHOP(a_failure_that_moved_is_found_and_can_be_kept)
+static void a_failure_that_moved_is_found_and_can_be_kept(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -48,7 +48,7 @@ TEST_IN_WORKSHOP(a_failure_that_moved_is_found_and_can_be_kept)
 
 /* Goal: the tape of a mended bug is looked for by its alignment alone. Method: one entry
  * is named on a lane that the job does not have. */
-TEST_IN_WORKSHOP(a_mended_bug_keeps_its_tape_by_alignment)
+static void a_mended_bug_keeps_its_tape_by_alignment(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -60,7 +60,7 @@ TEST_IN_WORKSHOP(a_mended_bug_keeps_its_tape_by_alignment)
 }
 
 /* Goal: what is nowhere near is stale, and is not written over. */
-TEST_IN_WORKSHOP(what_is_nowhere_near_is_stale)
+static void what_is_nowhere_near_is_stale(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -76,7 +76,7 @@ TEST_IN_WORKSHOP(what_is_nowhere_near_is_stale)
 
 /* Goal: after a change of the oracles, verdicts that differ are told, also as JSON. Method: an oracle
  * that is switched off. */
-TEST_IN_WORKSHOP(verdicts_that_differ_are_told)
+static void verdicts_that_differ_are_told(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -99,7 +99,7 @@ TEST_IN_WORKSHOP(verdicts_that_differ_are_told)
 }
 
 /* Goal: an entry that is no entry is told in one line, and the others are judged nevertheless. */
-TEST_IN_WORKSHOP(an_entry_that_lacks_something_is_told)
+static void an_entry_that_lacks_something_is_told(void **state)
 {
     static const struct {
         const char *edit;
@@ -131,7 +131,7 @@ TEST_IN_WORKSHOP(an_entry_that_lacks_something_is_told)
 
 /* Goal: what shrink writes can be kept as it is, and so can what the fuzzer finds. Method: the bytes
  * of a failing tape are those of the fuzzer's form. */
-TEST_IN_WORKSHOP(what_shrink_writes_is_an_entry)
+static void what_shrink_writes_is_an_entry(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(
@@ -156,3 +156,12 @@ TEST_IN_WORKSHOP(what_shrink_writes_is_an_entry)
     workshop_must(workshop, "\"$SINKPROOF\" replay it.tape --seed 1", 2);
     workshop_says(workshop, "none with a kept tape");
 }
+
+TEST_MAIN(entry,
+          WORKSHOP_TEST(every_kept_tape_is_in_step_and_as_it_was),
+          WORKSHOP_TEST(a_failure_that_moved_is_found_and_can_be_kept),
+          WORKSHOP_TEST(a_mended_bug_keeps_its_tape_by_alignment),
+          WORKSHOP_TEST(what_is_nowhere_near_is_stale),
+          WORKSHOP_TEST(verdicts_that_differ_are_told),
+          WORKSHOP_TEST(an_entry_that_lacks_something_is_told),
+          WORKSHOP_TEST(what_shrink_writes_is_an_entry))

@@ -29,7 +29,7 @@ static void assert_table(struct workshop *workshop, const char *table, const cha
 /* Goal: the figures are those of the sinks. Method: an eager sink's record is visible a link's delay
  * after it came, whatever the interval; a staged one waits for its checkpoint, half an interval in the
  * middle. */
-TEST_IN_WORKSHOP(latency_follows_the_interval_of_a_staged_sink_only)
+static void latency_follows_the_interval_of_a_staged_sink_only(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -50,7 +50,7 @@ TEST_IN_WORKSHOP(latency_follows_the_interval_of_a_staged_sink_only)
 
 /* Goal: with more requests in flight more is written through, until all that is offered is; and a hot
  * key costs. */
-TEST_IN_WORKSHOP(throughput_grows_with_concurrency_and_falls_with_a_hot_key)
+static void throughput_grows_with_concurrency_and_falls_with_a_hot_key(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(
@@ -62,7 +62,7 @@ TEST_IN_WORKSHOP(throughput_grows_with_concurrency_and_falls_with_a_hot_key)
                  " && first[1] > 2 * first[2] && first[2] > first[3] ? \"good\" : \"bad\") }");
 }
 
-TEST_IN_WORKSHOP(a_share_of_records_grows_to_all_of_them)
+static void a_share_of_records_grows_to_all_of_them(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(
@@ -79,7 +79,7 @@ TEST_IN_WORKSHOP(a_share_of_records_grows_to_all_of_them)
                  " END { print (!bad && y[1] > 10 && y[2] > 10 ? \"good\" : \"bad\") }");
 }
 
-TEST_IN_WORKSHOP(tables_are_the_same_bytes_whatever_the_jobs)
+static void tables_are_the_same_bytes_whatever_the_jobs(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -90,7 +90,7 @@ TEST_IN_WORKSHOP(tables_are_the_same_bytes_whatever_the_jobs)
 }
 
 /* Goal: a run that crashes shows its outage, and all records in the end. */
-TEST_IN_WORKSHOP(a_recovery_shows_the_outage_and_comes_to_its_end)
+static void a_recovery_shows_the_outage_and_comes_to_its_end(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(
@@ -106,7 +106,7 @@ TEST_IN_WORKSHOP(a_recovery_shows_the_outage_and_comes_to_its_end)
                  " END { print (last == 0 && most > 1000000000 ? \"good\" : \"bad\") }");
 }
 
-TEST_IN_WORKSHOP(what_a_scenario_has_no_place_for_is_told)
+static void what_a_scenario_has_no_place_for_is_told(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -123,7 +123,7 @@ TEST_IN_WORKSHOP(what_a_scenario_has_no_place_for_is_told)
                  " END { print (n == 7 && !bad ? \"good\" : \"bad\") }");
 }
 
-TEST_IN_WORKSHOP(a_folder_that_cannot_be_made_is_status_2)
+static void a_folder_that_cannot_be_made_is_status_2(void **state)
 {
     struct workshop *workshop = *state;
     workshop_write(workshop, "file", "");
@@ -132,7 +132,7 @@ TEST_IN_WORKSHOP(a_folder_that_cannot_be_made_is_status_2)
 }
 
 /* Goal: where gnuplot is, it draws without a word. */
-TEST_IN_WORKSHOP(gnuplot_draws_where_it_is_there)
+static void gnuplot_draws_where_it_is_there(void **state)
 {
     struct workshop *workshop = *state;
     if (workshop_run(workshop, "command -v gnuplot") != 0) {
@@ -147,3 +147,13 @@ TEST_IN_WORKSHOP(gnuplot_draws_where_it_is_there)
                   0);
     assert_string_equal(workshop->output, "");
 }
+
+TEST_MAIN(plots,
+          WORKSHOP_TEST(latency_follows_the_interval_of_a_staged_sink_only),
+          WORKSHOP_TEST(throughput_grows_with_concurrency_and_falls_with_a_hot_key),
+          WORKSHOP_TEST(a_share_of_records_grows_to_all_of_them),
+          WORKSHOP_TEST(tables_are_the_same_bytes_whatever_the_jobs),
+          WORKSHOP_TEST(a_recovery_shows_the_outage_and_comes_to_its_end),
+          WORKSHOP_TEST(what_a_scenario_has_no_place_for_is_told),
+          WORKSHOP_TEST(a_folder_that_cannot_be_made_is_status_2),
+          WORKSHOP_TEST(gnuplot_draws_where_it_is_there))

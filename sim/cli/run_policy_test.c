@@ -13,7 +13,7 @@
 #define FAILS "cloudtasks/at-least-once-ct-al-2"
 #define RUN   "$SINKPROOF run "
 
-TEST_IN_WORKSHOP(results_do_not_depend_on_jobs_or_shards)
+static void results_do_not_depend_on_jobs_or_shards(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, RUN HOLDS " --seeds 1-300 --policy mixed --jobs 1 >one", 0);
@@ -37,7 +37,7 @@ TEST_IN_WORKSHOP(results_do_not_depend_on_jobs_or_shards)
 }
 
 /* Goal: the policy decides order, and seeds without it are what they were. Method: digests. */
-TEST_IN_WORKSHOP(a_policy_changes_what_it_is_for)
+static void a_policy_changes_what_it_is_for(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, RUN HOLDS " --seeds 1-50 | grep -o 'digest.*' >plain", 0);
@@ -57,7 +57,7 @@ TEST_IN_WORKSHOP(a_policy_changes_what_it_is_for)
 
 /* Goal: a failure is found again by what is printed. Method: the command of the report, and the tape
  * that shrink makes of it. */
-TEST_IN_WORKSHOP(a_failure_replays_by_seed_with_the_policy_and_by_tape_without)
+static void a_failure_replays_by_seed_with_the_policy_and_by_tape_without(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(
@@ -77,7 +77,7 @@ TEST_IN_WORKSHOP(a_failure_replays_by_seed_with_the_policy_and_by_tape_without)
     workshop_says(workshop, "broken: effectively-once");
 }
 
-TEST_IN_WORKSHOP(a_wrong_policy_is_status_2)
+static void a_wrong_policy_is_status_2(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, RUN HOLDS " --policy random", 2);
@@ -86,3 +86,9 @@ TEST_IN_WORKSHOP(a_wrong_policy_is_status_2)
     workshop_says(workshop, "--depth \"9\": allowed: a number from 1 to 8");
     workshop_must(workshop, RUN HOLDS " --policy pct --depth 0", 2);
 }
+
+TEST_MAIN(policy,
+          WORKSHOP_TEST(results_do_not_depend_on_jobs_or_shards),
+          WORKSHOP_TEST(a_policy_changes_what_it_is_for),
+          WORKSHOP_TEST(a_failure_replays_by_seed_with_the_policy_and_by_tape_without),
+          WORKSHOP_TEST(a_wrong_policy_is_status_2))

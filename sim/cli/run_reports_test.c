@@ -30,7 +30,7 @@ static bool has(struct workshop *workshop, const char *name, const char *text)
 
 /* Goal: the same results are the same bytes, however many processes made them. JSON alone tells
  * times. */
-TEST_IN_WORKSHOP(reports_are_the_same_bytes_whatever_the_jobs)
+static void reports_are_the_same_bytes_whatever_the_jobs(void **state)
 {
     struct workshop *workshop = *state;
     write_eager(workshop);
@@ -51,7 +51,7 @@ TEST_IN_WORKSHOP(reports_are_the_same_bytes_whatever_the_jobs)
 
 /* Goal: what was asked for is no failure in any of them. Method: a scenario that is expected to
  * fail. */
-TEST_IN_WORKSHOP(an_expected_failure_is_none)
+static void an_expected_failure_is_none(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -62,7 +62,7 @@ TEST_IN_WORKSHOP(an_expected_failure_is_none)
     assert_true(has(workshop, "x.md", ": fails, as expected"));
 }
 
-TEST_IN_WORKSHOP(a_summary_is_added_to_what_is_there)
+static void a_summary_is_added_to_what_is_there(void **state)
 {
     struct workshop *workshop = *state;
     workshop_write(workshop, "s.md", "before\n");
@@ -72,7 +72,7 @@ TEST_IN_WORKSHOP(a_summary_is_added_to_what_is_there)
                      0);
 }
 
-TEST_IN_WORKSHOP(a_file_that_cannot_be_made_is_told_before_the_work)
+static void a_file_that_cannot_be_made_is_told_before_the_work(void **state)
 {
     struct workshop *workshop = *state;
     static const char *const names[] = {"junit", "sarif", "summary"};
@@ -90,7 +90,7 @@ TEST_IN_WORKSHOP(a_file_that_cannot_be_made_is_told_before_the_work)
 
 /* --- baseline ---------------------------------------------------------------------------------- */
 
-TEST_IN_WORKSHOP(what_is_in_the_baseline_fails_no_more)
+static void what_is_in_the_baseline_fails_no_more(void **state)
 {
     struct workshop *workshop = *state;
     write_eager(workshop);
@@ -108,7 +108,7 @@ TEST_IN_WORKSHOP(what_is_in_the_baseline_fails_no_more)
     assert_true(has(workshop, "x.md", ": 0 new, 1 still there"));
 }
 
-TEST_IN_WORKSHOP(what_is_not_in_the_baseline_fails)
+static void what_is_not_in_the_baseline_fails(void **state)
 {
     struct workshop *workshop = *state;
     write_eager(workshop);
@@ -125,7 +125,7 @@ TEST_IN_WORKSHOP(what_is_not_in_the_baseline_fails)
 }
 
 /* Goal: not found by these seeds is not fixed: its tape is run. Method: a seed that breaks nothing. */
-TEST_IN_WORKSHOP(what_no_seed_finds_is_looked_for_where_it_was)
+static void what_no_seed_finds_is_looked_for_where_it_was(void **state)
 {
     struct workshop *workshop = *state;
     write_eager(workshop);
@@ -140,7 +140,7 @@ TEST_IN_WORKSHOP(what_no_seed_finds_is_looked_for_where_it_was)
 }
 
 /* Goal: fixed is what its own tape shows no more. Method: the network loses nothing any more. */
-TEST_IN_WORKSHOP(what_its_tape_shows_no_more_is_fixed)
+static void what_its_tape_shows_no_more_is_fixed(void **state)
 {
     struct workshop *workshop = *state;
     write_eager(workshop);
@@ -155,7 +155,7 @@ TEST_IN_WORKSHOP(what_its_tape_shows_no_more_is_fixed)
 
 /* Goal: too little tried is known, too, and by its own name. Method: a scenario in which nothing
  * happens. */
-TEST_IN_WORKSHOP(a_verdict_can_be_known)
+static void a_verdict_can_be_known(void **state)
 {
     struct workshop *workshop = *state;
     workshop_write(workshop,
@@ -170,7 +170,7 @@ TEST_IN_WORKSHOP(a_verdict_can_be_known)
     workshop_says(workshop, "verdict: holds then, holds now, expected fails");
 }
 
-TEST_IN_WORKSHOP(a_baseline_that_is_none_is_status_2)
+static void a_baseline_that_is_none_is_status_2(void **state)
 {
     struct workshop *workshop = *state;
     write_eager(workshop);
@@ -183,7 +183,7 @@ TEST_IN_WORKSHOP(a_baseline_that_is_none_is_status_2)
 
 /* --- the matrix, and colours ------------------------------------------------------------------- */
 
-TEST_IN_WORKSHOP(a_matrix_leaves_them_as_well)
+static void a_matrix_leaves_them_as_well(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -197,7 +197,7 @@ TEST_IN_WORKSHOP(a_matrix_leaves_them_as_well)
 #define COLOURED                                                                                   \
     "script -qec \"$SINKPROOF run cloudtasks/exactly-once-small --seeds 1-5\" /dev/null"
 
-TEST_IN_WORKSHOP(colour_is_for_a_terminal_that_wants_it)
+static void colour_is_for_a_terminal_that_wants_it(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "TERM=xterm NO_COLOR= " COLOURED " </dev/null", 0);
@@ -212,3 +212,17 @@ TEST_IN_WORKSHOP(colour_is_for_a_terminal_that_wants_it)
         0);
     assert_null(strchr(workshop->output, '\033'));
 }
+
+TEST_MAIN(run_reports,
+          WORKSHOP_TEST(reports_are_the_same_bytes_whatever_the_jobs),
+          WORKSHOP_TEST(an_expected_failure_is_none),
+          WORKSHOP_TEST(a_summary_is_added_to_what_is_there),
+          WORKSHOP_TEST(a_file_that_cannot_be_made_is_told_before_the_work),
+          WORKSHOP_TEST(what_is_in_the_baseline_fails_no_more),
+          WORKSHOP_TEST(what_is_not_in_the_baseline_fails),
+          WORKSHOP_TEST(what_no_seed_finds_is_looked_for_where_it_was),
+          WORKSHOP_TEST(what_its_tape_shows_no_more_is_fixed),
+          WORKSHOP_TEST(a_verdict_can_be_known),
+          WORKSHOP_TEST(a_baseline_that_is_none_is_status_2),
+          WORKSHOP_TEST(a_matrix_leaves_them_as_well),
+          WORKSHOP_TEST(colour_is_for_a_terminal_that_wants_it))

@@ -25,7 +25,7 @@ static unsigned long number_before(const struct workshop *workshop, const char *
     return strtoul(at, NULL, 10);
 }
 
-TEST_IN_WORKSHOP(a_smaller_tape_of_other_choices_is_found)
+static void a_smaller_tape_of_other_choices_is_found(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, SHRINK "--below 0 -o passes.tape", 0);
@@ -41,7 +41,7 @@ TEST_IN_WORKSHOP(a_smaller_tape_of_other_choices_is_found)
 }
 
 /* Goal: what else the search met is not lost. Method: the tape of each shows it when it is run. */
-TEST_IN_WORKSHOP(other_violations_are_kept_beside)
+static void other_violations_are_kept_beside(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, SHRINK "-o minimal.tape --out others", 0);
@@ -62,7 +62,7 @@ TEST_IN_WORKSHOP(other_violations_are_kept_beside)
 
 /* Goal: a search that is killed loses nothing. Method: kill it again and again, each time a little
  * later, and compare what it comes to with a search that nobody disturbed. */
-TEST_IN_WORKSHOP(a_killed_search_goes_on_where_it_was)
+static void a_killed_search_goes_on_where_it_was(void **state)
 {
     struct workshop *workshop = *state;
     unsigned kills = 0;
@@ -88,7 +88,7 @@ TEST_IN_WORKSHOP(a_killed_search_goes_on_where_it_was)
 }
 
 /* Goal: a state is of one run. Method: a byte changed, a half, another seed, another kind of file. */
-TEST_IN_WORKSHOP(a_state_that_does_not_fit_is_status_2)
+static void a_state_that_does_not_fit_is_status_2(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, SHRINK "--resume state -o minimal.tape", 0);
@@ -112,7 +112,7 @@ TEST_IN_WORKSHOP(a_state_that_does_not_fit_is_status_2)
     workshop_says(workshop, "--resume \".\"");
 }
 
-TEST_IN_WORKSHOP(time_that_is_used_up_leaves_a_tape_that_fails)
+static void time_that_is_used_up_leaves_a_tape_that_fails(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, SHRINK "--for 1ms --below 16000000 -o minimal.tape", 0);
@@ -120,3 +120,10 @@ TEST_IN_WORKSHOP(time_that_is_used_up_leaves_a_tape_that_fails)
     workshop_must(workshop, "$SINKPROOF replay " FAILS " --tape minimal.tape", 0);
     workshop_says(workshop, "broken: exactly-once-write: duplicate: record 8");
 }
+
+TEST_MAIN(shrink,
+          WORKSHOP_TEST(a_smaller_tape_of_other_choices_is_found),
+          WORKSHOP_TEST(other_violations_are_kept_beside),
+          WORKSHOP_TEST(a_killed_search_goes_on_where_it_was),
+          WORKSHOP_TEST(a_state_that_does_not_fit_is_status_2),
+          WORKSHOP_TEST(time_that_is_used_up_leaves_a_tape_that_fails))

@@ -54,7 +54,7 @@ static void expect(struct workshop *workshop, const char *command, int status, c
     workshop_says(workshop, text);
 }
 
-TEST_IN_WORKSHOP(a_claim_is_judged_by_its_oracles_on_its_sink)
+static void a_claim_is_judged_by_its_oracles_on_its_sink(void **state)
 {
     scenario(*state, EAGER ", 'workload': {'records': 3}");
     claim(*state, "cloudtasks-at-least-once", "exactly-once-write", "'expected': 'holds'");
@@ -66,7 +66,7 @@ TEST_IN_WORKSHOP(a_claim_is_judged_by_its_oracles_on_its_sink)
     expect(*state, MATRIX "c.json", 2, "the claim is about cloudtasks-exactly-once");
 }
 
-TEST_IN_WORKSHOP(claims_are_selected_by_prefix_or_sink)
+static void claims_are_selected_by_prefix_or_sink(void **state)
 {
     expect(*state, MATRIX "EN-2.G | cut -d ' ' -f 1", 0, "claim\nEN-2.GN\n1\n");
     expect(
@@ -75,7 +75,7 @@ TEST_IN_WORKSHOP(claims_are_selected_by_prefix_or_sink)
     expect(*state, MATRIX "c.json", 2, "at least one claim");
 }
 
-TEST_IN_WORKSHOP(nothing_checked_is_no_pass)
+static void nothing_checked_is_no_pass(void **state)
 {
     scenario(*state, EAGER);
     expect(*state, RUN "s.json --seeds 1 --shard 2/2", 1, "no verdict");
@@ -90,7 +90,7 @@ TEST_IN_WORKSHOP(nothing_checked_is_no_pass)
     workshop_must(*state, "$SINKPROOF merge j", 1);
 }
 
-TEST_IN_WORKSHOP(only_faults_that_are_named_must_fire)
+static void only_faults_that_are_named_must_fire(void **state)
 {
     scenario(*state, "'sink': {'type': 'bigquery-at-least-once'}, 'workload': {'records': 2}");
     expect(*state, RUN "s.json --seeds 1-500", 0, "faults that never fired:");
@@ -98,7 +98,7 @@ TEST_IN_WORKSHOP(only_faults_that_are_named_must_fire)
     expect(*state, RUN "s.json --seeds 1-500", 1, "fault resource fired in 0");
 }
 
-TEST_IN_WORKSHOP(empty_equal_and_oversize_records_raise_no_alarm)
+static void empty_equal_and_oversize_records_raise_no_alarm(void **state)
 {
     static const char *const sinks[] = {EAGER,
                                         STAGED,
@@ -123,7 +123,7 @@ TEST_IN_WORKSHOP(empty_equal_and_oversize_records_raise_no_alarm)
     workshop_must(workshop, RUN "s.json --seeds 1-2", 0);
 }
 
-TEST_IN_WORKSHOP(the_harness_and_a_slow_service_are_not_blamed_on_the_sink)
+static void the_harness_and_a_slow_service_are_not_blamed_on_the_sink(void **state)
 {
     scenario(*state,
              "'sink': {'type': 'bigquery-exactly-once'}, 'faults': {'kinds': []}, 'workload': "
@@ -136,7 +136,7 @@ TEST_IN_WORKSHOP(the_harness_and_a_slow_service_are_not_blamed_on_the_sink)
     workshop_must(*state, RUN "s.json --seeds 1-100", 0);
 }
 
-TEST_IN_WORKSHOP(shards_of_other_inputs_are_not_merged)
+static void shards_of_other_inputs_are_not_merged(void **state)
 {
     scenario(*state, STAGED);
     workshop_must(*state, RUN "s.json --seeds 1-8 --shard 1/2 --json 1.j", 0);
@@ -149,7 +149,7 @@ TEST_IN_WORKSHOP(shards_of_other_inputs_are_not_merged)
     expect(*state, "sed -i '/\"inputs\"/d' 2.j && $SINKPROOF merge 1.j 2.j", 0, "no fingerprint");
 }
 
-TEST_IN_WORKSHOP(outputs_go_through_special_files_and_spare_inputs)
+static void outputs_go_through_special_files_and_spare_inputs(void **state)
 {
     scenario(*state, STAGED);
     workshop_must(*state,
@@ -170,7 +170,7 @@ TEST_IN_WORKSHOP(outputs_go_through_special_files_and_spare_inputs)
     workshop_must(*state, "cmp s.json kept", 0);
 }
 
-TEST_IN_WORKSHOP(an_interrupt_keeps_what_was_found)
+static void an_interrupt_keeps_what_was_found(void **state)
 {
     scenario(*state, DUPLICATES);
     expect(*state,
@@ -180,7 +180,7 @@ TEST_IN_WORKSHOP(an_interrupt_keeps_what_was_found)
     workshop_must(*state, "ls out/*.tape && grep interrupted j", 0);
 }
 
-TEST_IN_WORKSHOP(tapes_are_found_from_elsewhere)
+static void tapes_are_found_from_elsewhere(void **state)
 {
     scenario(*state, DUPLICATES);
     workshop_must(*state, "mkdir d && $SINKPROOF shrink s.json --seed 1 --below 0 -o k.tape", 0);
@@ -188,7 +188,7 @@ TEST_IN_WORKSHOP(tapes_are_found_from_elsewhere)
     expect(*state, "$SINKPROOF rejudge d", 2, "is a directory");
 }
 
-TEST_IN_WORKSHOP(traces_and_reports_speak_the_protocol)
+static void traces_and_reports_speak_the_protocol(void **state)
 {
     scenario(*state,
              "'sink': {'type': 'bigquery-exactly-once'}, 'faults': {'kinds': []}, 'engine': "
@@ -231,7 +231,7 @@ static void build_plugins(struct workshop *workshop)
 #define EXPLORE                                                                                    \
     "$SINKPROOF explore generic/any-small --sink ./x.so --deviations 1 --resume r --jobs 1"
 
-TEST_IN_WORKSHOP(a_plugin_is_judged_as_it_is_now)
+static void a_plugin_is_judged_as_it_is_now(void **state)
 {
     build_plugins(*state);
     workshop_must(*state, "cp good.so x.so && " EXPLORE, 0);
@@ -257,3 +257,17 @@ TEST_IN_WORKSHOP(a_plugin_is_judged_as_it_is_now)
     expect(*state, MATRIX "c.json --sink ./good.so", 0, "control holds");
     expect(*state, MATRIX "c.json --sink ./lossy.so", 1, "data loss");
 }
+
+TEST_MAIN(verdicts,
+          WORKSHOP_TEST(a_claim_is_judged_by_its_oracles_on_its_sink),
+          WORKSHOP_TEST(claims_are_selected_by_prefix_or_sink),
+          WORKSHOP_TEST(nothing_checked_is_no_pass),
+          WORKSHOP_TEST(only_faults_that_are_named_must_fire),
+          WORKSHOP_TEST(empty_equal_and_oversize_records_raise_no_alarm),
+          WORKSHOP_TEST(the_harness_and_a_slow_service_are_not_blamed_on_the_sink),
+          WORKSHOP_TEST(shards_of_other_inputs_are_not_merged),
+          WORKSHOP_TEST(outputs_go_through_special_files_and_spare_inputs),
+          WORKSHOP_TEST(an_interrupt_keeps_what_was_found),
+          WORKSHOP_TEST(tapes_are_found_from_elsewhere),
+          WORKSHOP_TEST(traces_and_reports_speak_the_protocol),
+          WORKSHOP_TEST(a_plugin_is_judged_as_it_is_now))

@@ -25,8 +25,9 @@ static void teardown(struct arena *arena)
     free(arena->memory);
 }
 
-UNIT_TEST(what_is_taken_is_aligned_and_does_not_overlap)
+static void what_is_taken_is_aligned_and_does_not_overlap(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const uint8_t *end = arena.memory;
@@ -40,8 +41,9 @@ UNIT_TEST(what_is_taken_is_aligned_and_does_not_overlap)
     teardown(&arena);
 }
 
-UNIT_TEST(zeroed_memory_is_zero)
+static void zeroed_memory_is_zero(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const uint8_t *memory = arena_take_zeroed(&arena, 1000);
@@ -51,8 +53,9 @@ UNIT_TEST(zeroed_memory_is_zero)
     teardown(&arena);
 }
 
-UNIT_TEST(all_of_the_headroom_can_be_taken_and_no_byte_more)
+static void all_of_the_headroom_can_be_taken_and_no_byte_more(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     memset(arena_take(&arena, CAPACITY - 16), 1, CAPACITY - 16);
@@ -62,8 +65,9 @@ UNIT_TEST(all_of_the_headroom_can_be_taken_and_no_byte_more)
     teardown(&arena);
 }
 
-UNIT_TEST(a_size_that_wraps_when_rounded_does_not_fit)
+static void a_size_that_wraps_when_rounded_does_not_fit(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     expect_check_failure((void)arena_take(&arena, SIZE_MAX));
@@ -74,8 +78,9 @@ UNIT_TEST(a_size_that_wraps_when_rounded_does_not_fit)
 }
 
 /* At every capacity that is not a multiple of the alignment the rest stays unused. */
-UNIT_TEST(an_odd_capacity_is_never_passed)
+static void an_odd_capacity_is_never_passed(void **state)
 {
+    (void)state;
     for (size_t capacity = 0; capacity < 64; capacity++) {
         struct arena arena;
         setup(&arena, capacity + 1, capacity + 1);
@@ -88,8 +93,9 @@ UNIT_TEST(an_odd_capacity_is_never_passed)
     }
 }
 
-UNIT_TEST(try_take_stops_at_the_soft_cap)
+static void try_take_stops_at_the_soft_cap(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     assert_non_null(arena_try_take(&arena, SOFT_CAP - 16));
@@ -100,8 +106,9 @@ UNIT_TEST(try_take_stops_at_the_soft_cap)
     teardown(&arena);
 }
 
-UNIT_TEST(the_arena_is_over_only_past_the_soft_cap)
+static void the_arena_is_over_only_past_the_soft_cap(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     (void)arena_take(&arena, SOFT_CAP);
@@ -112,8 +119,9 @@ UNIT_TEST(the_arena_is_over_only_past_the_soft_cap)
     teardown(&arena);
 }
 
-UNIT_TEST(what_is_reserved_counts_towards_the_soft_cap_only)
+static void what_is_reserved_counts_towards_the_soft_cap_only(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     arena_reserve(&arena, SOFT_CAP - 17); /* counts as SOFT_CAP - 16 */
@@ -129,8 +137,9 @@ UNIT_TEST(what_is_reserved_counts_towards_the_soft_cap_only)
     teardown(&arena);
 }
 
-UNIT_TEST(reset_hands_out_the_same_memory_again)
+static void reset_hands_out_the_same_memory_again(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     void *first = arena_take(&arena, 100);
@@ -142,8 +151,9 @@ UNIT_TEST(reset_hands_out_the_same_memory_again)
     teardown(&arena);
 }
 
-UNIT_TEST(the_high_water_mark_survives_reset)
+static void the_high_water_mark_survives_reset(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     (void)arena_take(&arena, 1000);
@@ -154,8 +164,9 @@ UNIT_TEST(the_high_water_mark_survives_reset)
     teardown(&arena);
 }
 
-UNIT_TEST(recycled_memory_comes_back_last_in_first_out)
+static void recycled_memory_comes_back_last_in_first_out(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     void *a = arena_take_recycled(&arena, 40);
@@ -170,8 +181,9 @@ UNIT_TEST(recycled_memory_comes_back_last_in_first_out)
 }
 
 /* Each size must get a block of the least class that holds it: measured by the bump pointer. */
-UNIT_TEST(classes_are_powers_of_two_and_their_halves)
+static void classes_are_powers_of_two_and_their_halves(void **state)
 {
+    (void)state;
     static const size_t classes[] = {
         16, 32, 48, 64, 96, 128, 192, 256, 384, 512, 768, 1024, 1536, 2048, 3072, 4096, 6144, 8192};
     struct arena arena;
@@ -186,8 +198,9 @@ UNIT_TEST(classes_are_powers_of_two_and_their_halves)
     teardown(&arena);
 }
 
-UNIT_TEST(the_greatest_class_is_the_last_one)
+static void the_greatest_class_is_the_last_one(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const struct allocator allocator = arena_allocator(&arena);
@@ -199,8 +212,9 @@ UNIT_TEST(the_greatest_class_is_the_last_one)
     teardown(&arena);
 }
 
-UNIT_TEST(giving_back_foreign_memory_is_a_check)
+static void giving_back_foreign_memory_is_a_check(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     uint8_t *memory = arena_take_recycled(&arena, 64);
@@ -221,8 +235,9 @@ struct block {
 };
 
 /* Fill each block with its own byte; a block that overlaps another would change it. */
-UNIT_TEST(live_blocks_never_overlap_under_random_operations)
+static void live_blocks_never_overlap_under_random_operations(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, 1 << 20, 1 << 20);
     struct block blocks[BLOCK_COUNT] = {{0}};
@@ -245,8 +260,9 @@ UNIT_TEST(live_blocks_never_overlap_under_random_operations)
     teardown(&arena);
 }
 
-UNIT_TEST(the_allocator_counts_bytes_outstanding)
+static void the_allocator_counts_bytes_outstanding(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const struct allocator allocator = arena_allocator(&arena);
@@ -261,8 +277,9 @@ UNIT_TEST(the_allocator_counts_bytes_outstanding)
     teardown(&arena);
 }
 
-UNIT_TEST(the_allocator_gives_null_at_the_soft_cap_and_then_what_is_given_back)
+static void the_allocator_gives_null_at_the_soft_cap_and_then_what_is_given_back(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const struct allocator allocator = arena_allocator(&arena);
@@ -279,8 +296,9 @@ UNIT_TEST(the_allocator_gives_null_at_the_soft_cap_and_then_what_is_given_back)
     teardown(&arena);
 }
 
-UNIT_TEST(exactly_the_nth_allocation_fails)
+static void exactly_the_nth_allocation_fails(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const struct allocator allocator = arena_allocator(&arena);
@@ -294,8 +312,9 @@ UNIT_TEST(exactly_the_nth_allocation_fails)
     teardown(&arena);
 }
 
-UNIT_TEST(reset_closes_the_account_of_the_allocator)
+static void reset_closes_the_account_of_the_allocator(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const struct allocator allocator = arena_allocator(&arena);
@@ -308,8 +327,9 @@ UNIT_TEST(reset_closes_the_account_of_the_allocator)
     teardown(&arena);
 }
 
-UNIT_TEST(giving_back_more_than_is_outstanding_is_a_check)
+static void giving_back_more_than_is_outstanding_is_a_check(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     const struct allocator allocator = arena_allocator(&arena);
@@ -320,8 +340,9 @@ UNIT_TEST(giving_back_more_than_is_outstanding_is_a_check)
     teardown(&arena);
 }
 
-UNIT_TEST(misaligned_memory_or_a_cap_past_the_capacity_is_a_check)
+static void misaligned_memory_or_a_cap_past_the_capacity_is_a_check(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, CAPACITY, SOFT_CAP);
     struct arena other;
@@ -330,8 +351,9 @@ UNIT_TEST(misaligned_memory_or_a_cap_past_the_capacity_is_a_check)
     teardown(&arena);
 }
 
-UNIT_TEST(an_array_keeps_its_items_as_it_grows)
+static void an_array_keeps_its_items_as_it_grows(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, 1 << 16, 1 << 16);
     struct arena_array array = {0};
@@ -349,8 +371,9 @@ UNIT_TEST(an_array_keeps_its_items_as_it_grows)
     teardown(&arena);
 }
 
-UNIT_TEST(an_item_that_nobody_asked_for_is_not_found)
+static void an_item_that_nobody_asked_for_is_not_found(void **state)
 {
+    (void)state;
     struct arena arena;
     setup(&arena, 1 << 16, 1 << 16);
     struct arena_array array = {0};
@@ -361,3 +384,28 @@ UNIT_TEST(an_item_that_nobody_asked_for_is_not_found)
     assert_null(arena_array_find(&array, UINT32_MAX, 8));
     teardown(&arena);
 }
+
+TEST_MAIN(arena,
+          TEST(what_is_taken_is_aligned_and_does_not_overlap),
+          TEST(zeroed_memory_is_zero),
+          TEST(all_of_the_headroom_can_be_taken_and_no_byte_more),
+          TEST(a_size_that_wraps_when_rounded_does_not_fit),
+          TEST(an_odd_capacity_is_never_passed),
+          TEST(try_take_stops_at_the_soft_cap),
+          TEST(the_arena_is_over_only_past_the_soft_cap),
+          TEST(what_is_reserved_counts_towards_the_soft_cap_only),
+          TEST(reset_hands_out_the_same_memory_again),
+          TEST(the_high_water_mark_survives_reset),
+          TEST(recycled_memory_comes_back_last_in_first_out),
+          TEST(classes_are_powers_of_two_and_their_halves),
+          TEST(the_greatest_class_is_the_last_one),
+          TEST(giving_back_foreign_memory_is_a_check),
+          TEST(live_blocks_never_overlap_under_random_operations),
+          TEST(the_allocator_counts_bytes_outstanding),
+          TEST(the_allocator_gives_null_at_the_soft_cap_and_then_what_is_given_back),
+          TEST(exactly_the_nth_allocation_fails),
+          TEST(reset_closes_the_account_of_the_allocator),
+          TEST(giving_back_more_than_is_outstanding_is_a_check),
+          TEST(misaligned_memory_or_a_cap_past_the_capacity_is_a_check),
+          TEST(an_array_keeps_its_items_as_it_grows),
+          TEST(an_item_that_nobody_asked_for_is_not_found))

@@ -5,8 +5,9 @@
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
-UNIT_TEST(a_true_clock_starts_in_2026_and_runs_with_virtual_time)
+static void a_true_clock_starts_in_2026_and_runs_with_virtual_time(void **state)
 {
+    (void)state;
     struct clock clock;
     clock_init(&clock);
     assert_int_equal(clock_wall(&clock, 0), UINT64_C(1767225600000000000));
@@ -15,8 +16,9 @@ UNIT_TEST(a_true_clock_starts_in_2026_and_runs_with_virtual_time)
     assert_int_equal(clock_error_now(&clock, DAYS(1)), 0);
 }
 
-UNIT_TEST(jumps_add_up_and_go_both_ways)
+static void jumps_add_up_and_go_both_ways(void **state)
 {
+    (void)state;
     struct clock clock;
     clock_init(&clock);
     clock_jump(&clock, 100, 500);
@@ -25,8 +27,9 @@ UNIT_TEST(jumps_add_up_and_go_both_ways)
     assert_int_equal(clock_wall(&clock, 300), CLOCK_BASE + 300 - 1000);
 }
 
-UNIT_TEST(drift_is_exact_and_rounds_down)
+static void drift_is_exact_and_rounds_down(void **state)
 {
+    (void)state;
     struct clock clock;
     clock_init(&clock);
     clock_drift(&clock, 0, 1);
@@ -40,8 +43,9 @@ UNIT_TEST(drift_is_exact_and_rounds_down)
     assert_int_equal(clock_wall(&clock, 1000001), CLOCK_BASE + 999999);
 }
 
-UNIT_TEST(what_drifted_stays_when_the_drift_changes)
+static void what_drifted_stays_when_the_drift_changes(void **state)
 {
+    (void)state;
     struct clock clock;
     clock_init(&clock);
     clock_drift(&clock, 0, 200);
@@ -53,8 +57,9 @@ UNIT_TEST(what_drifted_stays_when_the_drift_changes)
 }
 
 /* However often the drift is set anew to the same, nothing is lost to rounding. */
-UNIT_TEST(changes_lose_no_fraction_of_a_nanosecond)
+static void changes_lose_no_fraction_of_a_nanosecond(void **state)
 {
+    (void)state;
     struct clock once;
     struct clock often;
     clock_init(&once);
@@ -70,8 +75,9 @@ UNIT_TEST(changes_lose_no_fraction_of_a_nanosecond)
     assert_int_equal(clock_wall(&often, DAYS(9)), clock_wall(&once, DAYS(9)));
 }
 
-UNIT_TEST(a_clock_with_a_slow_drift_never_runs_backwards)
+static void a_clock_with_a_slow_drift_never_runs_backwards(void **state)
 {
+    (void)state;
     struct clock clock;
     clock_init(&clock);
     clock_drift(&clock, 0, -CLOCK_DRIFT_MAX);
@@ -82,8 +88,9 @@ UNIT_TEST(a_clock_with_a_slow_drift_never_runs_backwards)
     }
 }
 
-UNIT_TEST(wall_time_saturates_at_both_ends)
+static void wall_time_saturates_at_both_ends(void **state)
 {
+    (void)state;
     struct clock clock;
     clock_init(&clock);
     clock_jump(&clock, 0, INT64_MIN);
@@ -103,8 +110,9 @@ UNIT_TEST(wall_time_saturates_at_both_ends)
                      (TIME_NEVER - 1) / 1000 + ((TIME_NEVER - 1) % 1000 != 0));
 }
 
-UNIT_TEST(the_largest_error_is_remembered)
+static void the_largest_error_is_remembered(void **state)
 {
+    (void)state;
     struct clock clock;
     clock_init(&clock);
     clock_jump(&clock, 0, -300);
@@ -118,8 +126,9 @@ UNIT_TEST(the_largest_error_is_remembered)
     assert_int_equal(clock_error_now(&clock, SECONDS(5) + 20), 4000);
 }
 
-UNIT_TEST(a_drift_out_of_range_or_a_step_back_in_time_is_a_check)
+static void a_drift_out_of_range_or_a_step_back_in_time_is_a_check(void **state)
 {
+    (void)state;
     struct clock clock;
     clock_init(&clock);
     expect_check_failure(clock_drift(&clock, 0, CLOCK_DRIFT_MAX + 1));
@@ -127,3 +136,14 @@ UNIT_TEST(a_drift_out_of_range_or_a_step_back_in_time_is_a_check)
     clock_jump(&clock, 10, 1);
     expect_check_failure((void)clock_wall(&clock, 9));
 }
+
+TEST_MAIN(clock,
+          TEST(a_true_clock_starts_in_2026_and_runs_with_virtual_time),
+          TEST(jumps_add_up_and_go_both_ways),
+          TEST(drift_is_exact_and_rounds_down),
+          TEST(what_drifted_stays_when_the_drift_changes),
+          TEST(changes_lose_no_fraction_of_a_nanosecond),
+          TEST(a_clock_with_a_slow_drift_never_runs_backwards),
+          TEST(wall_time_saturates_at_both_ends),
+          TEST(the_largest_error_is_remembered),
+          TEST(a_drift_out_of_range_or_a_step_back_in_time_is_a_check))

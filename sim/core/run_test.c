@@ -52,8 +52,9 @@ static struct tape keep_tape(void)
 }
 
 /* Goal: a run depends on nothing but its seed. Method: twice, over memory filled differently. */
-UNIT_TEST(a_seed_gives_the_same_digest_over_any_memory)
+static void a_seed_gives_the_same_digest_over_any_memory(void **state)
 {
+    (void)state;
     for (uint32_t seed = 0; seed < SEED_COUNT; seed++) {
         prepare_any(seed);
         toy.request.fill_on = true;
@@ -69,8 +70,9 @@ UNIT_TEST(a_seed_gives_the_same_digest_over_any_memory)
     }
 }
 
-UNIT_TEST(different_seeds_give_different_runs)
+static void different_seeds_give_different_runs(void **state)
 {
+    (void)state;
     prepare_any(3);
     toy_run_seed(&toy, 1);
     uint64_t digest = toy.result.digest;
@@ -86,8 +88,9 @@ static uint64_t another_digest(const void *state)
 
 /* Goal: a sink whose state differs is seen though it does the same. Method: only its digest is
  * another, in a run without a choice. */
-UNIT_TEST(the_state_in_which_a_half_ends_is_part_of_the_digest)
+static void the_state_in_which_a_half_ends_is_part_of_the_digest(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 4, 1);
     toy_run(&toy);
     const uint64_t digest = toy.result.digest;
@@ -103,8 +106,9 @@ UNIT_TEST(the_state_in_which_a_half_ends_is_part_of_the_digest)
 }
 
 /* Goal: the tape says all. Method: each seed's tape, replayed, gives the same digest and tape. */
-UNIT_TEST(the_tape_of_a_run_replays_it)
+static void the_tape_of_a_run_replays_it(void **state)
 {
+    (void)state;
     for (uint32_t seed = 0; seed < SEED_COUNT; seed++) {
         prepare_any(seed);
         toy_run_seed(&toy, seed);
@@ -119,8 +123,9 @@ UNIT_TEST(the_tape_of_a_run_replays_it)
     }
 }
 
-UNIT_TEST(the_calm_run_is_the_empty_tape)
+static void the_calm_run_is_the_empty_tape(void **state)
 {
+    (void)state;
     for (uint32_t number = 0; number < 12; number++) {
         prepare_any(number);
         toy_run(&toy);
@@ -214,8 +219,9 @@ static void fail_behind_a_barrier(uint32_t seed)
 }
 
 /* Goal: no outcome of the engine's menus is dead. */
-UNIT_TEST(every_outcome_of_the_engine_is_reached)
+static void every_outcome_of_the_engine_is_reached(void **state)
 {
+    (void)state;
     assert_true(engine_site_count <= ARRAY_COUNT(taken));
     memset(taken, 0, sizeof(taken));
     for (uint32_t seed = 0; seed < 2000; seed++) {
@@ -268,8 +274,9 @@ UNIT_TEST(every_outcome_of_the_engine_is_reached)
 }
 
 /* Goal: what the engine promises with faults of all kinds: nothing is lost. */
-UNIT_TEST(no_seed_loses_a_record)
+static void no_seed_loses_a_record(void **state)
 {
+    (void)state;
     static const struct oracle_type *const judges[] = {&oracle_checkpoint_durable,
                                                        &oracle_at_least_once,
                                                        &oracle_staged_silence,
@@ -298,8 +305,9 @@ UNIT_TEST(no_seed_loses_a_record)
 
 /* --- ends -------------------------------------------------------------------------------------- */
 
-UNIT_TEST(work_that_is_not_done_by_the_deadline_is_stuck)
+static void work_that_is_not_done_by_the_deadline_is_stuck(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 30, 1);
     toy.config.safety_bound = SECONDS(10);
     toy.config.facts.liveness_bound = SECONDS(20);
@@ -309,8 +317,9 @@ UNIT_TEST(work_that_is_not_done_by_the_deadline_is_stuck)
     assert_true(toy.result.ended_at == SECONDS(30));
 }
 
-UNIT_TEST(a_used_up_limit_is_a_verdict)
+static void a_used_up_limit_is_a_verdict(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy.config.events_max = 100;
     toy_run(&toy);
@@ -334,8 +343,9 @@ UNIT_TEST(a_used_up_limit_is_a_verdict)
 }
 
 /* Goal: at a limit nothing that was not violated counts as judged. */
-UNIT_TEST(a_limit_leaves_oracles_inconclusive)
+static void a_limit_leaves_oracles_inconclusive(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy.config.events_max = 100;
     toy.config.oracles[0] = &oracle_at_least_once;
@@ -345,8 +355,9 @@ UNIT_TEST(a_limit_leaves_oracles_inconclusive)
     assert_int_equal(toy.result.inconclusive, 1);
 }
 
-UNIT_TEST(a_run_can_stop_before_an_event)
+static void a_run_can_stop_before_an_event(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy.request.until_event = 50;
     toy_run(&toy);
@@ -361,9 +372,10 @@ static void count_call(void *context)
 
 /* Goal: a debugger may look at a run on its way without changing it. Method: the same run with a call
  * before its 50th event and without. */
-UNIT_TEST(a_run_can_be_looked_at_before_an_event)
+static void a_run_can_be_looked_at_before_an_event(void **state)
 {
     uint32_t calls = 0;
+    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy_run(&toy);
     const uint64_t digest = toy.result.digest;
@@ -376,8 +388,9 @@ UNIT_TEST(a_run_can_be_looked_at_before_an_event)
     assert_true(toy.result.digest == digest);
 }
 
-UNIT_TEST(a_run_without_anything_is_vacuous)
+static void a_run_without_anything_is_vacuous(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 0, 1);
     toy.config.job.checkpointing = false;
     toy_run(&toy);
@@ -394,8 +407,9 @@ static enum err refuse(const struct sink_option_value *options,
     return ERR_INVALID;
 }
 
-UNIT_TEST(a_refused_configuration_is_a_verdict)
+static void a_refused_configuration_is_a_verdict(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 5, 1);
     struct sink_type refusing = *toy.config.job.sink;
     refusing.validate = refuse;
@@ -408,8 +422,9 @@ UNIT_TEST(a_refused_configuration_is_a_verdict)
 /* Goal: what has left a sink takes effect before the end checks, though the job is done before it
  * does. Method: the last request is applied after its caller gave up and sent it again; nothing else
  * keeps the run going. */
-UNIT_TEST(effects_on_their_way_land_before_the_end)
+static void effects_on_their_way_land_before_the_end(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 5, 1);
     toy.config.job.checkpointing = false;
     toy.config.job.bounded = false;
@@ -460,8 +475,9 @@ static uint64_t busy_digest(const void *state)
     return *left;
 }
 
-UNIT_TEST(a_service_that_has_work_left_is_waited_for)
+static void a_service_that_has_work_left_is_waited_for(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 5, 1);
     struct model_type busy = *toy.config.services[0].type;
     busy.state_size = sizeof(uint32_t);
@@ -477,8 +493,9 @@ UNIT_TEST(a_service_that_has_work_left_is_waited_for)
 }
 
 /* Goal: after heal no fault fires. Method: everything may happen until then. */
-UNIT_TEST(nothing_is_injected_after_heal)
+static void nothing_is_injected_after_heal(void **state)
 {
+    (void)state;
     for (uint32_t seed = 0; seed < SEED_COUNT; seed++) {
         prepare_any(seed);
         toy.config.safety_bound = MS(300);
@@ -490,8 +507,9 @@ UNIT_TEST(nothing_is_injected_after_heal)
     }
 }
 
-UNIT_TEST(no_allocation_fails_after_heal)
+static void no_allocation_fails_after_heal(void **state)
 {
+    (void)state;
     uint32_t failures = 0;
     for (uint32_t nth = 1; nth < 100; nth++) {
         prepare_any(1);
@@ -507,8 +525,9 @@ UNIT_TEST(no_allocation_fails_after_heal)
 }
 
 /* Goal: a fault that hits does not end up as a failed CHECK. Method: an allocation fails as well. */
-UNIT_TEST(faults_and_failing_allocations_mix)
+static void faults_and_failing_allocations_mix(void **state)
 {
+    (void)state;
     for (uint32_t seed = 0; seed < SEED_COUNT; seed++) {
         prepare_any(seed);
         toy.request.allocation_fails_at = 1 + seed % 97;
@@ -517,3 +536,24 @@ UNIT_TEST(faults_and_failing_allocations_mix)
         assert_int_equal(toy_count(&toy, (struct journal_entry){.kind = HOST_CONTRACT}), 0);
     }
 }
+
+TEST_MAIN(run,
+          TEST(a_seed_gives_the_same_digest_over_any_memory),
+          TEST(different_seeds_give_different_runs),
+          TEST(the_state_in_which_a_half_ends_is_part_of_the_digest),
+          TEST(the_tape_of_a_run_replays_it),
+          TEST(the_calm_run_is_the_empty_tape),
+          TEST(every_outcome_of_the_engine_is_reached),
+          TEST(no_seed_loses_a_record),
+          TEST(work_that_is_not_done_by_the_deadline_is_stuck),
+          TEST(a_used_up_limit_is_a_verdict),
+          TEST(a_limit_leaves_oracles_inconclusive),
+          TEST(a_run_can_stop_before_an_event),
+          TEST(a_run_can_be_looked_at_before_an_event),
+          TEST(a_run_without_anything_is_vacuous),
+          TEST(a_refused_configuration_is_a_verdict),
+          TEST(effects_on_their_way_land_before_the_end),
+          TEST(a_service_that_has_work_left_is_waited_for),
+          TEST(nothing_is_injected_after_heal),
+          TEST(no_allocation_fails_after_heal),
+          TEST(faults_and_failing_allocations_mix))

@@ -321,7 +321,7 @@ static struct model *model_create(uint64_t seed, nanos window)
 
 /* --- order ---------------------------------------------------------------------------------- */
 
-UNIT_TEST_WITH(random_operations_keep_the_exact_order, set_up, tear_down)
+static void random_operations_keep_the_exact_order(void **state)
 {
     static const uint32_t pressures[] = {2, 12, 40, 300, 1500};
     for (uint64_t seed = 0; seed < 40; seed++) {
@@ -334,7 +334,7 @@ UNIT_TEST_WITH(random_operations_keep_the_exact_order, set_up, tear_down)
     }
 }
 
-UNIT_TEST_WITH(random_ties_and_windows_follow_the_model, set_up, tear_down)
+static void random_ties_and_windows_follow_the_model(void **state)
 {
     static const nanos windows[] = {0, 1, 50, US(3), MS(40), HOURS(30), TIME_NEVER};
     static const uint32_t pressures[] = {2, 12, 40, 300};
@@ -348,7 +348,7 @@ UNIT_TEST_WITH(random_ties_and_windows_follow_the_model, set_up, tear_down)
     }
 }
 
-UNIT_TEST_WITH(equal_due_times_come_in_the_order_of_scheduling, set_up, tear_down)
+static void equal_due_times_come_in_the_order_of_scheduling(void **state)
 {
     struct sched *sched = start_plain(state);
     /* From far away, from nearer, and at the instant itself: all for one instant. */
@@ -372,7 +372,7 @@ UNIT_TEST_WITH(equal_due_times_come_in_the_order_of_scheduling, set_up, tear_dow
     assert_is_empty(sched);
 }
 
-UNIT_TEST_WITH(a_moved_event_queues_behind_what_is_due_then, set_up, tear_down)
+static void a_moved_event_queues_behind_what_is_due_then(void **state)
 {
     struct sched *sched = start_plain(state);
     const sched_handle first = at(sched, MS(5), 1, 1);
@@ -387,7 +387,7 @@ UNIT_TEST_WITH(a_moved_event_queues_behind_what_is_due_then, set_up, tear_down)
     assert_is_empty(sched);
 }
 
-UNIT_TEST_WITH(nothing_is_handed_out_before_the_next_step, set_up, tear_down)
+static void nothing_is_handed_out_before_the_next_step(void **state)
 {
     struct sched *sched = start_plain(state);
     const sched_handle handle = at(sched, 0, 1, 1);
@@ -399,7 +399,7 @@ UNIT_TEST_WITH(nothing_is_handed_out_before_the_next_step, set_up, tear_down)
     assert_int_equal(sched->pending, 0);
 }
 
-UNIT_TEST_WITH(asking_for_the_next_due_time_changes_nothing, set_up, tear_down)
+static void asking_for_the_next_due_time_changes_nothing(void **state)
 {
     struct sched *sched = start_plain(state);
     for (uint64_t i = 0; i < 1000; i++) {
@@ -423,7 +423,7 @@ UNIT_TEST_WITH(asking_for_the_next_due_time_changes_nothing, set_up, tear_down)
 
 /* --- edges ---------------------------------------------------------------------------------- */
 
-UNIT_TEST_WITH(the_end_of_time_never_comes, set_up, tear_down)
+static void the_end_of_time_never_comes(void **state)
 {
     struct sched *sched = start_plain(state);
     const sched_handle never = at(sched, TIME_NEVER, 1, 1);
@@ -446,7 +446,7 @@ UNIT_TEST_WITH(the_end_of_time_never_comes, set_up, tear_down)
     assert_true(sched_is_valid(sched));
 }
 
-UNIT_TEST_WITH(every_power_of_two_is_reached_from_zero, set_up, tear_down)
+static void every_power_of_two_is_reached_from_zero(void **state)
 {
     struct sched *sched = start_plain(state);
     for (uint32_t bit = 64; bit-- > 0;) {
@@ -464,7 +464,7 @@ UNIT_TEST_WITH(every_power_of_two_is_reached_from_zero, set_up, tear_down)
     assert_is_empty(sched);
 }
 
-UNIT_TEST_WITH(an_event_keeps_its_payload, set_up, tear_down)
+static void an_event_keeps_its_payload(void **state)
 {
     struct sched *sched = start_plain(state);
     const sched_handle handle = sched_at(sched, 5, 11, 12, UINT64_MAX, UINT64_MAX - 1);
@@ -474,7 +474,7 @@ UNIT_TEST_WITH(an_event_keeps_its_payload, set_up, tear_down)
     assert_same_event(step(sched), expected);
 }
 
-UNIT_TEST_WITH(a_stale_handle_is_caught, set_up, tear_down)
+static void a_stale_handle_is_caught(void **state)
 {
     struct sched *sched = start_plain(state);
     const sched_handle cancelled = at(sched, 5, 1, 1);
@@ -495,7 +495,7 @@ UNIT_TEST_WITH(a_stale_handle_is_caught, set_up, tear_down)
     assert_true(sched_is_valid(sched));
 }
 
-UNIT_TEST_WITH(the_past_is_out_of_reach, set_up, tear_down)
+static void the_past_is_out_of_reach(void **state)
 {
     struct sched *sched = start_plain(state);
     (void)at(sched, 100, 1, 1);
@@ -506,14 +506,14 @@ UNIT_TEST_WITH(the_past_is_out_of_reach, set_up, tear_down)
     assert_steps_to(sched, 2, 100);
 }
 
-UNIT_TEST_WITH(ties_from_the_tape_need_a_tape, set_up, tear_down)
+static void ties_from_the_tape_need_a_tape(void **state)
 {
     struct fixture *fixture = *state;
     const struct sched_options options = {.ties_from_tape = true};
     expect_check_failure(sched_init(&fixture->sched, &fixture->arena, NULL, &options));
 }
 
-UNIT_TEST_WITH(a_full_pool_stops_the_run_at_the_next_boundary, set_up, tear_down)
+static void a_full_pool_stops_the_run_at_the_next_boundary(void **state)
 {
     struct sched *sched = start(state, &(struct sched_options){.event_count_max = 300});
     for (uint64_t i = 0; i < 300; i++) {
@@ -533,7 +533,7 @@ UNIT_TEST_WITH(a_full_pool_stops_the_run_at_the_next_boundary, set_up, tear_down
     }
 }
 
-UNIT_TEST_WITH(a_small_run_takes_little_memory_and_a_steady_one_no_more, set_up, tear_down)
+static void a_small_run_takes_little_memory_and_a_steady_one_no_more(void **state)
 {
     struct fixture *fixture = *state;
     struct sched *sched = start_plain(state);
@@ -574,7 +574,7 @@ static uint32_t script_policy(
     return script->answers[script->draws++];
 }
 
-UNIT_TEST_WITH(the_tape_chooses_among_equal_times_of_one_node, set_up, tear_down)
+static void the_tape_chooses_among_equal_times_of_one_node(void **state)
 {
     struct script script = {.answers = {2, 1}};
     struct sched *sched = start_with_policy(state, script_policy, &script, 0);
@@ -593,7 +593,7 @@ UNIT_TEST_WITH(the_tape_chooses_among_equal_times_of_one_node, set_up, tear_down
     assert_int_equal(script.masks[1], 3);
 }
 
-UNIT_TEST_WITH(the_overtaken_become_due_at_the_chosen_time_in_their_order, set_up, tear_down)
+static void the_overtaken_become_due_at_the_chosen_time_in_their_order(void **state)
 {
     struct script script = {.answers = {2, 0, 0}};
     struct sched *sched = start_with_policy(state, script_policy, &script, 20);
@@ -620,7 +620,7 @@ UNIT_TEST_WITH(the_overtaken_become_due_at_the_chosen_time_in_their_order, set_u
     assert_steps_to(sched, 6, 30);
 }
 
-UNIT_TEST_WITH(a_window_looks_past_what_is_near, set_up, tear_down)
+static void a_window_looks_past_what_is_near(void **state)
 {
     /* The second lies on a far level of the wheel, among many of its like. */
     struct script script = {.answers = {1, 0, 0, 0}};
@@ -637,7 +637,7 @@ UNIT_TEST_WITH(a_window_looks_past_what_is_near, set_up, tear_down)
     assert_int_equal(script.masks[1], 7);
 }
 
-UNIT_TEST_WITH(at_most_eight_tie_and_at_most_thirty_two_are_looked_at, set_up, tear_down)
+static void at_most_eight_tie_and_at_most_thirty_two_are_looked_at(void **state)
 {
     struct script script = {.answers = {7, 0, 0, 0, 0, 0, 0, 1, 0}};
     struct sched *sched = start_with_policy(state, script_policy, &script, 0);
@@ -661,7 +661,7 @@ UNIT_TEST_WITH(at_most_eight_tie_and_at_most_thirty_two_are_looked_at, set_up, t
     assert_int_equal(script.masks[8], 3);
 }
 
-UNIT_TEST_WITH(a_lone_event_draws_nothing, set_up, tear_down)
+static void a_lone_event_draws_nothing(void **state)
 {
     struct script script = {.draws = 0};
     struct sched *sched = start_with_policy(state, script_policy, &script, 5);
@@ -676,7 +676,7 @@ UNIT_TEST_WITH(a_lone_event_draws_nothing, set_up, tear_down)
     assert_int_equal(script.draws, 0);
 }
 
-UNIT_TEST_WITH(a_calm_run_is_first_in_first_out, set_up, tear_down)
+static void a_calm_run_is_first_in_first_out(void **state)
 {
     struct fixture *fixture = *state;
     choice_init(&fixture->choice, &fixture->arena, &(struct choice_options){.mode = CHOICE_CALM});
@@ -692,8 +692,9 @@ UNIT_TEST_WITH(a_calm_run_is_first_in_first_out, set_up, tear_down)
     assert_int_equal(fixture->choice.recorded.count, 0);
 }
 
-UNIT_TEST_WITH(the_site_names_each_place, set_up, tear_down)
+static void the_site_names_each_place(void **state)
 {
+    (void)state;
     assert_int_equal(sched_site_count, 1);
     assert_int_equal(sched_sites[0].key, 0x0100);
     assert_string_equal(sched_sites[0].name, "sched.tie");
@@ -703,3 +704,28 @@ UNIT_TEST_WITH(the_site_names_each_place, set_up, tear_down)
         assert_true(sched_sites[0].outcomes[i].weight > 0);
     }
 }
+
+#define SCHED_TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
+
+TEST_MAIN(sched,
+          SCHED_TEST(random_operations_keep_the_exact_order),
+          SCHED_TEST(random_ties_and_windows_follow_the_model),
+          SCHED_TEST(equal_due_times_come_in_the_order_of_scheduling),
+          SCHED_TEST(a_moved_event_queues_behind_what_is_due_then),
+          SCHED_TEST(nothing_is_handed_out_before_the_next_step),
+          SCHED_TEST(asking_for_the_next_due_time_changes_nothing),
+          SCHED_TEST(the_end_of_time_never_comes),
+          SCHED_TEST(every_power_of_two_is_reached_from_zero),
+          SCHED_TEST(an_event_keeps_its_payload),
+          SCHED_TEST(a_stale_handle_is_caught),
+          SCHED_TEST(the_past_is_out_of_reach),
+          SCHED_TEST(ties_from_the_tape_need_a_tape),
+          SCHED_TEST(a_full_pool_stops_the_run_at_the_next_boundary),
+          SCHED_TEST(a_small_run_takes_little_memory_and_a_steady_one_no_more),
+          SCHED_TEST(the_tape_chooses_among_equal_times_of_one_node),
+          SCHED_TEST(the_overtaken_become_due_at_the_chosen_time_in_their_order),
+          SCHED_TEST(a_window_looks_past_what_is_near),
+          SCHED_TEST(at_most_eight_tie_and_at_most_thirty_two_are_looked_at),
+          SCHED_TEST(a_lone_event_draws_nothing),
+          SCHED_TEST(a_calm_run_is_first_in_first_out),
+          SCHED_TEST(the_site_names_each_place))

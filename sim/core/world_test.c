@@ -48,8 +48,9 @@ static void pass(struct kit *kit, nanos time)
     assert_true(sched_step(&kit->sched, &event));
 }
 
-UNIT_TEST(node_0_is_the_run_and_nodes_start_with_true_clocks)
+static void node_0_is_the_run_and_nodes_start_with_true_clocks(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     assert_int_equal(kit.world.node_count, 1);
@@ -61,8 +62,9 @@ UNIT_TEST(node_0_is_the_run_and_nodes_start_with_true_clocks)
     assert_int_equal(kit.world.nodes[5].lane, lane_make(LANE_TASK, 5));
 }
 
-UNIT_TEST(a_note_gets_the_time_and_the_next_position)
+static void a_note_gets_the_time_and_the_next_position(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     pass(&kit, 55);
@@ -85,8 +87,9 @@ static uint64_t digest_of(struct journal_entry entry)
     return kit.trace.digest;
 }
 
-UNIT_TEST(every_field_of_a_note_counts_in_the_trace)
+static void every_field_of_a_note_counts_in_the_trace(void **state)
 {
+    (void)state;
     const struct journal_entry base = {.kind = HOST_RECORD};
     struct journal_entry changed[14];
     for (uint32_t i = 0; i < ARRAY_COUNT(changed); i++) {
@@ -118,8 +121,9 @@ UNIT_TEST(every_field_of_a_note_counts_in_the_trace)
     }
 }
 
-UNIT_TEST(equal_bytes_are_one_resource_and_numbers_count_from_1)
+static void equal_bytes_are_one_resource_and_numbers_count_from_1(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     char text[8] = "aaaa";
@@ -136,8 +140,9 @@ UNIT_TEST(equal_bytes_are_one_resource_and_numbers_count_from_1)
     expect_check_failure((void)world_resource_name(&kit.world, 4));
 }
 
-UNIT_TEST(many_resources_keep_their_numbers)
+static void many_resources_keep_their_numbers(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     for (uint32_t round = 0; round < 2; round++) {
@@ -149,8 +154,9 @@ UNIT_TEST(many_resources_keep_their_numbers)
 }
 
 /* Goal: a mark is set where it is reached, stays, and is nobody else's. */
-UNIT_TEST(a_mark_is_reached_once_and_for_all)
+static void a_mark_is_reached_once_and_for_all(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     struct world *world = &kit.world;
@@ -178,8 +184,9 @@ static record_id identify_size(void *context, struct bytes value, uint64_t diges
 }
 
 /* Goal: a model finds another one of its world by the service. */
-UNIT_TEST(a_model_is_found_by_its_service)
+static void a_model_is_found_by_its_service(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     const struct port_service ports[3] = {{.name = "a"}, {.name = "b"}, {.name = "b"}};
@@ -192,8 +199,9 @@ UNIT_TEST(a_model_is_found_by_its_service)
     assert_null(model_of(&kit.world, &ports[2]));
 }
 
-UNIT_TEST(an_effect_names_service_request_record_and_value)
+static void an_effect_names_service_request_record_and_value(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     uint64_t asked = 0;
@@ -233,8 +241,9 @@ UNIT_TEST(an_effect_names_service_request_record_and_value)
     expect_check_failure(model_note(&env, &effect));
 }
 
-UNIT_TEST(a_model_event_is_dispatched_to_its_node)
+static void a_model_event_is_dispatched_to_its_node(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     const uint32_t node = world_add_node(&kit.world, lane_make(LANE_SERVICE, 0));
@@ -250,8 +259,9 @@ UNIT_TEST(a_model_event_is_dispatched_to_its_node)
     assert_int_equal(event.b, 2);
 }
 
-UNIT_TEST(replies_are_appended_up_to_the_limit)
+static void replies_are_appended_up_to_the_limit(void **state)
 {
+    (void)state;
     struct model_replies replies = {.count = 0};
     const uint32_t payload = 5;
     model_reply(&replies, PORT_OK, &payload);
@@ -265,3 +275,15 @@ UNIT_TEST(replies_are_appended_up_to_the_limit)
     }
     expect_check_failure(model_reply(&replies, PORT_OK, NULL));
 }
+
+TEST_MAIN(world,
+          TEST(node_0_is_the_run_and_nodes_start_with_true_clocks),
+          TEST(a_note_gets_the_time_and_the_next_position),
+          TEST(every_field_of_a_note_counts_in_the_trace),
+          TEST(equal_bytes_are_one_resource_and_numbers_count_from_1),
+          TEST(many_resources_keep_their_numbers),
+          TEST(a_mark_is_reached_once_and_for_all),
+          TEST(a_model_is_found_by_its_service),
+          TEST(an_effect_names_service_request_record_and_value),
+          TEST(a_model_event_is_dispatched_to_its_node),
+          TEST(replies_are_appended_up_to_the_limit))

@@ -1016,8 +1016,9 @@ static const struct {
      ""},
 };
 
-UNIT_TEST(each_worker_gets_its_verdict)
+static void each_worker_gets_its_verdict(void **state)
 {
+    (void)state;
     static const char *const names[BENCH_NAME_COUNT] = {"zero", "one", "two", "three"};
     uint32_t wrong = 0;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -1037,8 +1038,9 @@ UNIT_TEST(each_worker_gets_its_verdict)
     assert_int_equal(wrong, 0);
 }
 
-UNIT_TEST(a_sample_is_sent_alone_before_it_is_called_filtered)
+static void a_sample_is_sent_alone_before_it_is_called_filtered(void **state)
 {
+    (void)state;
     static const char *const names[BENCH_NAME_COUNT] = {"zero", "one", "two", "three"};
     struct text_pool pool = {0};
     struct reference *reference =
@@ -1048,8 +1050,9 @@ UNIT_TEST(a_sample_is_sent_alone_before_it_is_called_filtered)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(an_update_is_the_effect_of_its_own_message)
+static void an_update_is_the_effect_of_its_own_message(void **state)
 {
+    (void)state;
     static const char *const names[BENCH_NAME_COUNT] = {"zero", "one", "two", "three"};
     struct text_pool pool = {0};
     const struct bench_worker worker = {.handle = drops_update, .has_entities = true};
@@ -1060,8 +1063,9 @@ UNIT_TEST(an_update_is_the_effect_of_its_own_message)
 }
 
 /* The words are those that programs use for bookkeeping and dead letters, and some that they do not. */
-UNIT_TEST(no_name_changes_a_verdict)
+static void no_name_changes_a_verdict(void **state)
 {
+    (void)state;
     static const char *const words[] = {
         "attempts",     "try",      "retries", "deliveries", "redelivered", "offset",    "cursor",
         "checkpoint",   "lease",    "lock",    "epoch",      "generation",  "revision",  "version",
@@ -1095,3 +1099,9 @@ UNIT_TEST(no_name_changes_a_verdict)
         text_pool_fini(&pool);
     }
 }
+
+TEST_MAIN(judge,
+          TEST(each_worker_gets_its_verdict),
+          TEST(a_sample_is_sent_alone_before_it_is_called_filtered),
+          TEST(an_update_is_the_effect_of_its_own_message),
+          TEST(no_name_changes_a_verdict))

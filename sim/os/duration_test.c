@@ -18,7 +18,7 @@ static nanos parsed(const char *text)
     return duration;
 }
 
-UNIT_TEST(the_usual_forms_are_read)
+static void the_usual_forms_are_read(void **state)
 {
     static const char *const forms[] = {"90m",
                                         "90 min",
@@ -33,6 +33,7 @@ UNIT_TEST(the_usual_forms_are_read)
                                         "5400000000us",
                                         "PT1H30M",
                                         "0.0625d"};
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(forms); i++) {
         assert_int_equal(parsed(forms[i]), MINUTES(90));
     }
@@ -42,12 +43,13 @@ UNIT_TEST(the_usual_forms_are_read)
 }
 
 /* "1M" may mean a month, and "1,500s" has two readings. */
-UNIT_TEST(an_unclear_form_is_refused)
+static void an_unclear_form_is_refused(void **state)
 {
     static const char *const forms[] = {
         "",    " ",      "s",      "10", "0s", "1ns",     "-1s", "1h30", "30m1h", "1h1h",
         "1.h", "1.2.3s", "1,500s", "1M", "1y", "1 month", "P1M", "1e3s", "1:30",  "1.0000000001s"};
     nanos duration = 7;
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(forms); i++) {
         assert_int_equal(duration_parse(forms[i], &duration), ERR_INVALID);
         assert_int_equal(duration, 7);
@@ -57,8 +59,9 @@ UNIT_TEST(an_unclear_form_is_refused)
 }
 
 /* Reports round down, by less than a tenth. */
-UNIT_TEST(every_printed_duration_is_read)
+static void every_printed_duration_is_read(void **state)
 {
+    (void)state;
     for (uint64_t seed = 0; seed < 2000; seed++) {
         struct text_pool texts = {0};
         const nanos duration = MS(1 + (digest_mix(seed) >> (29 + seed % 35)));
@@ -70,3 +73,8 @@ UNIT_TEST(every_printed_duration_is_read)
         text_pool_fini(&texts);
     }
 }
+
+TEST_MAIN(duration,
+          TEST(the_usual_forms_are_read),
+          TEST(an_unclear_form_is_refused),
+          TEST(every_printed_duration_is_read))

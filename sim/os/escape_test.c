@@ -32,8 +32,9 @@ assert_written(void write(FILE *file, const char *text), const char *source, con
     assert_string_equal(text, expected);
 }
 
-UNIT_TEST(nothing_of_a_hostile_text_is_markup_of_xml)
+static void nothing_of_a_hostile_text_is_markup_of_xml(void **state)
 {
+    (void)state;
     assert_written(escape_xml_content,
                    hostile,
                    "a\\x01\\x1b[31m\\xff\\xc0\\xaf&quot;'&lt;b&gt;&amp;]]&gt;\n\t&#13;|`*_\\x7f");
@@ -44,8 +45,9 @@ UNIT_TEST(nothing_of_a_hostile_text_is_markup_of_xml)
 }
 
 /* Goal: a table stays a table and a line one line. */
-UNIT_TEST(nothing_of_a_hostile_text_is_markup_of_markdown)
+static void nothing_of_a_hostile_text_is_markup_of_markdown(void **state)
 {
+    (void)state;
     assert_written(escape_markdown,
                    hostile,
                    "a\\\\x01\\\\x1b\\[31m\\\\xff\\\\xc0\\\\xaf&quot;'&lt;b&gt;&amp;\\]\\]&gt;   "
@@ -54,16 +56,18 @@ UNIT_TEST(nothing_of_a_hostile_text_is_markup_of_markdown)
 }
 
 /* Goal: what XML cannot hold even as a reference is not in it (XML 1.0, production 2). */
-UNIT_TEST(xml_holds_no_character_that_it_may_not)
+static void xml_holds_no_character_that_it_may_not(void **state)
 {
+    (void)state;
     assert_written(escape_xml_content, "\xef\xbf\xbe", "\\xef\\xbf\\xbe");      /* U+FFFE */
     assert_written(escape_xml_content, "\xef\xbf\xbd", "\xef\xbf\xbd");         /* U+FFFD */
     assert_written(escape_xml_content, "\xc2\x85", "\\xc2\\x85");               /* U+0085 */
     assert_written(escape_xml_content, "\xf0\x9f\x98\x80", "\xf0\x9f\x98\x80"); /* U+1F600 */
 }
 
-UNIT_TEST(utf8_is_read_and_nothing_else)
+static void utf8_is_read_and_nothing_else(void **state)
 {
+    (void)state;
     static const struct {
         const char *text;
         size_t size;
@@ -93,19 +97,29 @@ UNIT_TEST(utf8_is_read_and_nothing_else)
     }
 }
 
-UNIT_TEST(a_copy_keeps_what_is_utf8_and_shows_the_rest)
+static void a_copy_keeps_what_is_utf8_and_shows_the_rest(void **state)
 {
+    (void)state;
     char *copy = escape_utf8_copy("\xff\xc3\xa9\n\x01\xe2\x82");
     assert_non_null(copy);
     assert_string_equal(copy, "\\xff\xc3\xa9\n\x01\\xe2\\x82");
     free(copy);
 }
 
-UNIT_TEST(a_path_is_the_path_of_a_uri)
+static void a_path_is_the_path_of_a_uri(void **state)
 {
+    (void)state;
     char uri[32];
     escape_uri_path("a b/\xc3\xa9?#%.json", uri, sizeof uri);
     assert_string_equal(uri, "a%20b/%C3%A9%3F%23%25.json");
     escape_uri_path("0123456789", uri, 8);
     assert_string_equal(uri, "01234");
 }
+
+TEST_MAIN(escape,
+          TEST(nothing_of_a_hostile_text_is_markup_of_xml),
+          TEST(nothing_of_a_hostile_text_is_markup_of_markdown),
+          TEST(xml_holds_no_character_that_it_may_not),
+          TEST(utf8_is_read_and_nothing_else),
+          TEST(a_copy_keeps_what_is_utf8_and_shows_the_rest),
+          TEST(a_path_is_the_path_of_a_uri))

@@ -45,8 +45,9 @@ static int fail_in(bool is_first, bool owns_runs, const char *file_or_null)
     _exit(run == 0 ? 0 : ending_of(run));
 }
 
-UNIT_TEST(only_a_sink_in_c_is_blamed_for_a_crash)
+static void only_a_sink_in_c_is_blamed_for_a_crash(void **state)
 {
+    (void)state;
     assert_int_equal(fail_in(false, false, NULL), BY_SIGNAL + SIGFPE);
     assert_int_equal(fail_in(false, false, "sinks/retry.c"), BY_SIGNAL + SIGABRT);
     assert_int_equal(fail_in(false, false, "models/kafka/kafka.c"), STATUS_INTERNAL);
@@ -55,3 +56,5 @@ UNIT_TEST(only_a_sink_in_c_is_blamed_for_a_crash)
     assert_int_equal(fail_in(true, false, "sim/core/run.c"), STATUS_INTERNAL);
     assert_int_equal(fail_in(true, false, NULL), STATUS_INTERNAL);
 }
+
+TEST_MAIN(internal_error, TEST(only_a_sink_in_c_is_blamed_for_a_crash))

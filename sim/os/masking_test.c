@@ -18,8 +18,9 @@ static void assert_output(const char *printed, const char *expected)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_name_decides_by_its_ending)
+static void a_name_decides_by_its_ending(void **state)
 {
+    (void)state;
     const char *const secret[] = {
         "PGPASSWORD", "--api-key", "db.clientSecret", "DB_PASS", "STRIPE_KEY", "CREDENTIALS_JSON"};
     const char *const ordinary[] = {
@@ -33,8 +34,9 @@ UNIT_TEST(a_name_decides_by_its_ending)
     assert_false(credential_is_named(BYTES_LITERAL("--key"), BYTES_LITERAL("orderId")));
 }
 
-UNIT_TEST(credentials_that_nobody_passed_are_known_by_their_place)
+static void credentials_that_nobody_passed_are_known_by_their_place(void **state)
 {
+    (void)state;
     assert_output("at redis://:p@ss@cache:6379/0", "at redis://:***@cache:6379/0");
     assert_output("{'Authorization': 'Bearer abc.DEF.ghi'}", "{'Authorization': 'Bearer ***'}");
     assert_output("GET /v1?api_key=Zq81xw0Lp&page=2", "GET /v1?api_key=***&page=2");
@@ -42,8 +44,9 @@ UNIT_TEST(credentials_that_nobody_passed_are_known_by_their_place)
     assert_output(plain, plain);
 }
 
-UNIT_TEST(a_password_that_is_a_word_leaves_names_alone)
+static void a_password_that_is_a_word_leaves_names_alone(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     const char *const words[] = {"--password", "depot", "--table", "depot"};
     masking_add_arguments(words, ARRAY_COUNT(words));
@@ -55,8 +58,9 @@ UNIT_TEST(a_password_that_is_a_word_leaves_names_alone)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_secret_is_found_escaped_encoded_and_cut)
+static void a_secret_is_found_escaped_encoded_and_cut(void **state)
 {
+    (void)state;
     masking_add(BYTES_LITERAL("Made&up/key 77"));
     assert_output("Made%26up%2fkey+77 Made&amp;up\\/key 77 Made&up/k...", "*** *** ***...");
     assert_output("TWFkZSZ1cC9rZXkgNzc=", "***c=");
@@ -66,3 +70,9 @@ UNIT_TEST(a_secret_is_found_escaped_encoded_and_cut)
     assert_true(masking_overwrite(request, sizeof request));
     assert_string_equal((char *)request, "\txxxxxxxxxxxxxx\x01");
 }
+
+TEST_MAIN(masking,
+          TEST(a_name_decides_by_its_ending),
+          TEST(credentials_that_nobody_passed_are_known_by_their_place),
+          TEST(a_password_that_is_a_word_leaves_names_alone),
+          TEST(a_secret_is_found_escaped_encoded_and_cut))

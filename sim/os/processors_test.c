@@ -13,7 +13,7 @@ static uint32_t quota_after(struct workshop *workshop, const char *command)
     return processors_quota(workshop->folder);
 }
 
-TEST_IN_WORKSHOP(the_tightest_group_of_version_2_counts)
+static void the_tightest_group_of_version_2_counts(void **state)
 {
     assert_int_equal(quota_after(*state, "mkdir -p proc/self sys/fs/cgroup/pod/job"), UINT32_MAX);
     workshop_must(*state, "echo 0::/pod/job >proc/self/cgroup", 0);
@@ -24,7 +24,7 @@ TEST_IN_WORKSHOP(the_tightest_group_of_version_2_counts)
     assert_int_equal(quota_after(*state, "echo 5000 100000 >sys/fs/cgroup/cpu.max"), 1);
 }
 
-TEST_IN_WORKSHOP(a_container_of_version_1_sees_its_group_as_the_root)
+static void a_container_of_version_1_sees_its_group_as_the_root(void **state)
 {
     workshop_must(*state,
                   "mkdir -p proc/self sys/fs/cgroup/cpu && "
@@ -35,3 +35,7 @@ TEST_IN_WORKSHOP(a_container_of_version_1_sees_its_group_as_the_root)
                      UINT32_MAX);
     assert_int_equal(quota_after(*state, "echo 200000 >sys/fs/cgroup/cpu/cpu.cfs_quota_us"), 2);
 }
+
+TEST_MAIN(processors,
+          WORKSHOP_TEST(the_tightest_group_of_version_2_counts),
+          WORKSHOP_TEST(a_container_of_version_1_sees_its_group_as_the_root))

@@ -40,15 +40,17 @@ static void log_after(const char *variable,
     (void)fclose(file);
 }
 
-UNIT_TEST(long_work_writes_a_line_to_a_log)
+static void long_work_writes_a_line_to_a_log(void **state)
 {
+    (void)state;
     char log[LOG_SIZE];
     log_after("", 31000, NULL, log);
     assert_string_equal(log, "sinkproof: progress: check/orders: 7 of 1000 runs\n");
 }
 
-UNIT_TEST(a_line_follows_what_standard_output_has_buffered)
+static void a_line_follows_what_standard_output_has_buffered(void **state)
 {
+    (void)state;
     FILE *file = tmpfile();
     assert_non_null(file);
     (void)fflush(stdout);
@@ -73,24 +75,27 @@ static void log_of_forecast(struct progress_forecast forecast, char log[LOG_SIZE
     log_after("", 120000, &forecast, log);
 }
 
-UNIT_TEST(a_forecast_gives_the_share_and_the_time_left)
+static void a_forecast_gives_the_share_and_the_time_left(void **state)
 {
+    (void)state;
     char log[LOG_SIZE];
     log_of_forecast((struct progress_forecast){.done = 7, .total = 71, .ms_left = 350000}, log);
     assert_string_equal(log,
                         "sinkproof: progress: check/orders: 7 of 71 runs, 25 % done, 6 min left\n");
 }
 
-UNIT_TEST(a_deadline_bounds_the_time_left)
+static void a_deadline_bounds_the_time_left(void **state)
 {
+    (void)state;
     char log[LOG_SIZE];
     log_of_forecast((struct progress_forecast){7, 71, 350000, wall_milliseconds() + 177000}, log);
     assert_string_equal(log,
                         "sinkproof: progress: check/orders: 7 of 71 runs, 40 % done, 3 min left\n");
 }
 
-UNIT_TEST(the_stage_is_named_and_its_runs_count)
+static void the_stage_is_named_and_its_runs_count(void **state)
 {
+    (void)state;
     char log[LOG_SIZE] = "";
     FILE *file = fmemopen(log, sizeof log, "w");
     struct progress progress;
@@ -105,16 +110,27 @@ UNIT_TEST(the_stage_is_named_and_its_runs_count)
     assert_string_equal(log, "sinkproof: progress: check/orders: windows, 10 of 22 runs\n");
 }
 
-UNIT_TEST(short_work_writes_nothing)
+static void short_work_writes_nothing(void **state)
 {
+    (void)state;
     char log[LOG_SIZE];
     log_after("", 6000, NULL, log);
     assert_string_equal(log, "");
 }
 
-UNIT_TEST(the_variable_switches_progress_off)
+static void the_variable_switches_progress_off(void **state)
 {
+    (void)state;
     char log[LOG_SIZE];
     log_after("0", 31000, NULL, log);
     assert_string_equal(log, "");
 }
+
+TEST_MAIN(progress,
+          cmocka_unit_test(a_line_follows_what_standard_output_has_buffered),
+          cmocka_unit_test(long_work_writes_a_line_to_a_log),
+          cmocka_unit_test(a_forecast_gives_the_share_and_the_time_left),
+          cmocka_unit_test(a_deadline_bounds_the_time_left),
+          cmocka_unit_test(the_stage_is_named_and_its_runs_count),
+          cmocka_unit_test(short_work_writes_nothing),
+          cmocka_unit_test(the_variable_switches_progress_off))

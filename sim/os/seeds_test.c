@@ -7,8 +7,9 @@
 
 #include <string.h>
 
-UNIT_TEST(a_range_is_read_and_nothing_else_is)
+static void a_range_is_read_and_nothing_else_is(void **state)
 {
+    (void)state;
     struct seed_range range = {7, 7};
     assert_int_equal(seed_range_parse("1-2000", &range), ERR_OK);
     assert_int_equal(range.first, 1);
@@ -40,8 +41,9 @@ UNIT_TEST(a_range_is_read_and_nothing_else_is)
     assert_int_equal(seed_range_parse("0-1099511627776", &range), ERR_LIMIT);
 }
 
-UNIT_TEST(a_shard_is_read_and_nothing_else_is)
+static void a_shard_is_read_and_nothing_else_is(void **state)
 {
+    (void)state;
     struct shard shard = {0, 0};
     assert_int_equal(shard_parse("3/8", &shard), ERR_OK);
     assert_int_equal(shard.index, 3);
@@ -55,8 +57,9 @@ UNIT_TEST(a_shard_is_read_and_nothing_else_is)
 
 /* Goal: every seed belongs to exactly one shard, the one that DESIGN names. Method: all ranges of 1
  * to 20 seeds over 1 to 7 shards. */
-UNIT_TEST(shards_partition_every_range)
+static void shards_partition_every_range(void **state)
 {
+    (void)state;
     for (uint64_t count = 1; count <= 20; count++) {
         const struct seed_range range = {100, 100 + count - 1};
         for (uint32_t shards = 1; shards <= 7; shards++) {
@@ -77,8 +80,9 @@ UNIT_TEST(shards_partition_every_range)
     }
 }
 
-UNIT_TEST(a_text_gives_the_same_seeds_every_time)
+static void a_text_gives_the_same_seeds_every_time(void **state)
 {
+    (void)state;
     const struct seed_range a = seed_range_from_text("3f2c1ab", 500);
     const struct seed_range b = seed_range_from_text("3f2c1ab", 500);
     const struct seed_range c = seed_range_from_text("3f2c1ac", 500);
@@ -87,3 +91,9 @@ UNIT_TEST(a_text_gives_the_same_seeds_every_time)
     assert_int_equal(seed_range_count(a), 500);
     assert_true(a.last < UINT64_C(1) << 63);
 }
+
+TEST_MAIN(seeds,
+          TEST(a_range_is_read_and_nothing_else_is),
+          TEST(a_shard_is_read_and_nothing_else_is),
+          TEST(shards_partition_every_range),
+          TEST(a_text_gives_the_same_seeds_every_time))

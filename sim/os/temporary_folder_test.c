@@ -28,8 +28,9 @@ static struct temporary_folder leave_folder(const char *parent, bool is_guarded)
     return folder;
 }
 
-UNIT_TEST(only_a_guarded_folder_of_a_dead_process_is_removed)
+static void only_a_guarded_folder_of_a_dead_process_is_removed(void **state)
 {
+    (void)state;
     struct temporary_folder parent = {0};
     struct temporary_folder alive = {0};
     struct temporary_folder next = {0};
@@ -47,11 +48,16 @@ UNIT_TEST(only_a_guarded_folder_of_a_dead_process_is_removed)
     temporary_folder_remove(&parent);
 }
 
-UNIT_TEST(a_folder_in_the_usual_place_is_guarded)
+static void a_folder_in_the_usual_place_is_guarded(void **state)
 {
+    (void)state;
     struct temporary_folder next = {0};
     const struct temporary_folder abandoned = leave_folder(NULL, false);
     assert_int_equal(temporary_folder_make(&next, NULL), 0);
     assert_int_not_equal(access(abandoned.path, F_OK), 0);
     temporary_folder_remove(&next);
 }
+
+TEST_MAIN(temporary_folder,
+          TEST(only_a_guarded_folder_of_a_dead_process_is_removed),
+          TEST(a_folder_in_the_usual_place_is_guarded))

@@ -29,8 +29,9 @@ static void end_child(pid_t pid)
     assert_int_equal(waitpid(pid, NULL, 0), pid);
 }
 
-UNIT_TEST(a_loop_and_a_blocked_call_both_hang)
+static void a_loop_and_a_blocked_call_both_hang(void **state)
 {
+    (void)state;
     for (int spins = 0; spins <= 1; spins++) {
         const pid_t pid = start_child(spins != 0);
         struct watchdog watchdog = watchdog_start(pid);
@@ -48,8 +49,9 @@ UNIT_TEST(a_loop_and_a_blocked_call_both_hang)
 }
 
 /* Moving the last reading back stands for a minute in which the child got no processor. */
-UNIT_TEST(waiting_for_a_processor_does_not_count)
+static void waiting_for_a_processor_does_not_count(void **state)
 {
+    (void)state;
     const pid_t pid = getpid();
     struct watchdog watchdog = watchdog_start(pid);
     for (int i = 0; i < 400; i++) {
@@ -58,8 +60,9 @@ UNIT_TEST(waiting_for_a_processor_does_not_count)
     }
 }
 
-UNIT_TEST(a_suspended_job_does_not_hang)
+static void a_suspended_job_does_not_hang(void **state)
 {
+    (void)state;
     const pid_t pid = start_child(false);
     assert_int_equal(kill(pid, SIGSTOP), 0);
     assert_int_equal(waitpid(pid, NULL, WUNTRACED), pid);
@@ -69,3 +72,8 @@ UNIT_TEST(a_suspended_job_does_not_hang)
     end_child(pid);
     assert_false(expired);
 }
+
+TEST_MAIN(watchdog,
+          TEST(a_loop_and_a_blocked_call_both_hang),
+          TEST(waiting_for_a_processor_does_not_count),
+          TEST(a_suspended_job_does_not_hang))

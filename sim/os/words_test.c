@@ -9,8 +9,9 @@
 #define TEN   "0123456789"
 #define FIFTY TEN TEN TEN TEN TEN
 
-UNIT_TEST(the_start_of_a_text_keeps_whole_characters)
+static void the_start_of_a_text_keeps_whole_characters(void **state)
 {
+    (void)state;
     static const struct {
         const char *text;
         const char *printed;
@@ -29,3 +30,5 @@ UNIT_TEST(the_start_of_a_text_keeps_whole_characters)
         assert_string_equal(printed, cases[i].printed);
     }
 }
+
+TEST_MAIN(words, TEST(the_start_of_a_text_keeps_whole_characters))

@@ -137,8 +137,9 @@ static struct work plain(void)
     };
 }
 
-UNIT_TEST(every_item_is_done_once_by_any_number_of_workers)
+static void every_item_is_done_once_by_any_number_of_workers(void **state)
 {
+    (void)state;
     for (uint32_t jobs = 1; jobs <= 5; jobs++) {
         struct work work = plain();
         assert_int_equal(run(&work, jobs, 100), 100);
@@ -147,15 +148,17 @@ UNIT_TEST(every_item_is_done_once_by_any_number_of_workers)
     }
 }
 
-UNIT_TEST(no_items_need_no_workers)
+static void no_items_need_no_workers(void **state)
 {
+    (void)state;
     struct work work = plain();
     assert_int_equal(run(&work, 3, 0), 0);
     assert_int_equal(work.count, 0);
 }
 
-UNIT_TEST(a_crash_costs_its_own_item)
+static void a_crash_costs_its_own_item(void **state)
 {
+    (void)state;
     for (uint32_t jobs = 1; jobs <= 3; jobs++) {
         struct work work = plain();
         work.crash_at = 6; /* the last of its chunk */
@@ -166,8 +169,9 @@ UNIT_TEST(a_crash_costs_its_own_item)
     }
 }
 
-UNIT_TEST(many_crashes_are_all_told)
+static void many_crashes_are_all_told(void **state)
 {
+    (void)state;
     struct work work = plain();
     work.crash_every = 10;
     assert_int_equal(run(&work, 2, 60), 60);
@@ -175,8 +179,9 @@ UNIT_TEST(many_crashes_are_all_told)
     assert_int_equal(work.crashes, 6);
 }
 
-UNIT_TEST(a_hang_is_ended_and_told)
+static void a_hang_is_ended_and_told(void **state)
 {
+    (void)state;
     struct work work = plain();
     work.hang_at = 11;
     assert_int_equal(run(&work, 2, 30), 30);
@@ -186,8 +191,9 @@ UNIT_TEST(a_hang_is_ended_and_told)
 
 /* Goal: no worker outlives a sweep that is killed, even one whose run hangs. Method: a pipe that only
  * the sweep and its workers can write to is at its end when all of them are gone. */
-UNIT_TEST(workers_end_with_the_process_that_made_them)
+static void workers_end_with_the_process_that_made_them(void **state)
 {
+    (void)state;
     int ends[2];
     assert_int_equal(pipe(ends), 0);
     const pid_t sweep = fork();
@@ -212,8 +218,9 @@ UNIT_TEST(workers_end_with_the_process_that_made_them)
 
 /* Goal: what a stop leaves does not depend on the number of workers. Method: stop in the middle of a
  * chunk and compare. */
-UNIT_TEST(a_stop_takes_nothing_behind_it)
+static void a_stop_takes_nothing_behind_it(void **state)
 {
+    (void)state;
     for (uint32_t jobs = 1; jobs <= 4; jobs++) {
         struct work work = plain();
         work.stop_at = 38;
@@ -223,16 +230,18 @@ UNIT_TEST(a_stop_takes_nothing_behind_it)
     }
 }
 
-UNIT_TEST(a_sweep_may_end_before_its_items)
+static void a_sweep_may_end_before_its_items(void **state)
 {
+    (void)state;
     struct work work = plain();
     work.go_on_for = 4;
     assert_int_equal(run(&work, 2, ITEMS_MAX), 21);
     assert_int_equal(work.count, 21);
 }
 
-UNIT_TEST(a_worker_that_cannot_start_is_an_error)
+static void a_worker_that_cannot_start_is_an_error(void **state)
 {
+    (void)state;
     struct work work = plain();
     work.no_start = true;
     const struct workers_options options = {
@@ -283,8 +292,9 @@ static void take_errand(void *context, const void *slot)
     *(struct errand *)context = *(const struct errand *)slot;
 }
 
-UNIT_TEST(a_crew_keeps_its_process_and_gets_each_context)
+static void a_crew_keeps_its_process_and_gets_each_context(void **state)
 {
+    (void)state;
     struct workers_crew *crew = workers_crew_create(2, sizeof(struct errand));
     struct errand errand = {.factor = 3, .value = 2};
     const struct workers_options options = {
@@ -310,3 +320,15 @@ UNIT_TEST(a_crew_keeps_its_process_and_gets_each_context)
     workers_crew_destroy(crew);
     assert_int_equal(waitpid(first, NULL, WNOHANG), -1);
 }
+
+TEST_MAIN(workers,
+          TEST(a_crew_keeps_its_process_and_gets_each_context),
+          TEST(every_item_is_done_once_by_any_number_of_workers),
+          TEST(no_items_need_no_workers),
+          TEST(a_crash_costs_its_own_item),
+          TEST(many_crashes_are_all_told),
+          TEST(a_hang_is_ended_and_told),
+          TEST(workers_end_with_the_process_that_made_them),
+          TEST(a_stop_takes_nothing_behind_it),
+          TEST(a_sweep_may_end_before_its_items),
+          TEST(a_worker_that_cannot_start_is_an_error))

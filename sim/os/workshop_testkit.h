@@ -14,10 +14,7 @@ struct workshop {
 int workshop_open(void **state);
 int workshop_close(void **state);
 
-/* The head of a test whose state is a workshop. */
-#define TEST_IN_WORKSHOP(function) UNIT_TEST_WITH(function, workshop_open, workshop_close)
-
-/* The same for the list of TEST_MAIN. */
+/* For TEST_MAIN: a test whose state is a workshop. */
 #define WORKSHOP_TEST(function)                                                                    \
     cmocka_unit_test_setup_teardown(function, workshop_open, workshop_close)
 

@@ -6,7 +6,7 @@
 #include "sim/os/workshop_testkit.h"
 #include "sinks/base/test.h"
 
-TEST_IN_WORKSHOP(flags_override_the_file_and_the_worst_status_counts)
+static void flags_override_the_file_and_the_worst_status_counts(void **state)
 {
     workshop_must(*state, "$SINKPROOF check", 2);
     workshop_says(*state, "sinkproof init");
@@ -29,7 +29,7 @@ TEST_IN_WORKSHOP(flags_override_the_file_and_the_worst_status_counts)
 }
 
 /* The sink drops its records only if it gets the check's variable. */
-TEST_IN_WORKSHOP(the_printed_replay_command_has_the_checks_variables)
+static void the_printed_replay_command_has_the_checks_variables(void **state)
 {
     workshop_write(
         *state,
@@ -60,7 +60,7 @@ TEST_IN_WORKSHOP(the_printed_replay_command_has_the_checks_variables)
     workshop_says(*state, "my.yaml has no check \"absent\"");
 }
 
-TEST_IN_WORKSHOP(a_target_names_its_check_only_with_config)
+static void a_target_names_its_check_only_with_config(void **state)
 {
     workshop_write(*state,
                    "sinkproof.yaml",
@@ -71,7 +71,7 @@ TEST_IN_WORKSHOP(a_target_names_its_check_only_with_config)
     workshop_says(*state, "there is no program bin/b; build or install it first");
 }
 
-TEST_IN_WORKSHOP(git_keeps_the_saved_failures_of_each_template)
+static void git_keeps_the_saved_failures_of_each_template(void **state)
 {
     workshop_must(
         *state,
@@ -83,3 +83,9 @@ TEST_IN_WORKSHOP(git_keeps_the_saved_failures_of_each_template)
         " cd ../.. || exit; done",
         0);
 }
+
+TEST_MAIN(project,
+          WORKSHOP_TEST(the_printed_replay_command_has_the_checks_variables),
+          WORKSHOP_TEST(a_target_names_its_check_only_with_config),
+          WORKSHOP_TEST(git_keeps_the_saved_failures_of_each_template),
+          WORKSHOP_TEST(flags_override_the_file_and_the_worst_status_counts))

@@ -176,8 +176,9 @@ finish(struct client *client, const char *unfinished, enum report_verdict wanted
     stop(client);
 }
 
-UNIT_TEST(the_verdict_follows_what_was_stored)
+static void the_verdict_follows_what_was_stored(void **state)
 {
+    (void)state;
     static const struct {
         const char *key;
         const char *value;
@@ -205,8 +206,9 @@ UNIT_TEST(the_verdict_follows_what_was_stored)
     }
 }
 
-UNIT_TEST(missing_evidence_is_never_a_pass)
+static void missing_evidence_is_never_a_pass(void **state)
 {
+    (void)state;
     struct client client;
     start(&client, "faults", "none", "");
     deliver(&client, "ab");
@@ -232,8 +234,9 @@ UNIT_TEST(missing_evidence_is_never_a_pass)
     finish(&client, "", REPORT_INCONCLUSIVE, "--max-memory is 1");
 }
 
-UNIT_TEST(the_control_endpoint_supplies_faults_time_and_evidence)
+static void the_control_endpoint_supplies_faults_time_and_evidence(void **state)
 {
+    (void)state;
     struct client client;
     start(&client, "faults", "none", "");
     assert_int_equal(control(&client, "faults", "{\"faults\": \"CreateTask=refused_unavailable\"}"),
@@ -260,8 +263,9 @@ UNIT_TEST(the_control_endpoint_supplies_faults_time_and_evidence)
     finish(&client, "", REPORT_FAILS, "record \"b\"");
 }
 
-UNIT_TEST(a_bad_control_request_spoils_the_pass)
+static void a_bad_control_request_spoils_the_pass(void **state)
 {
+    (void)state;
     static const char *const cases[][3] = {
         {"faults", "{\"faults\": \"CreateTask=melted\"}", "melted"},
         {"faults", "{", "expected"},
@@ -299,16 +303,18 @@ static uint64_t failures(const char *seed, bool beside_other_traffic)
     return failed;
 }
 
-UNIT_TEST(other_destinations_do_not_move_seeded_faults)
+static void other_destinations_do_not_move_seeded_faults(void **state)
 {
+    (void)state;
     const uint64_t alone = failures("5", false);
     assert_int_not_equal(alone, 0);
     assert_int_equal(failures("5", true), alone);
     assert_int_not_equal(failures("25", false), alone);
 }
 
-UNIT_TEST(a_cut_history_is_inconclusive_and_a_damaged_one_refused)
+static void a_cut_history_is_inconclusive_and_a_damaged_one_refused(void **state)
 {
+    (void)state;
     struct client client;
     struct served_verdict verdict;
     start(&client, "faults", "none", EXPECTED);
@@ -347,8 +353,9 @@ replay_without(struct client *client, const char *fault, char version, const cha
     return verdict;
 }
 
-UNIT_TEST(another_response_is_noted_unless_other_rows_may_be_stored)
+static void another_response_is_noted_unless_other_rows_may_be_stored(void **state)
 {
+    (void)state;
     for (int version = '2'; version <= '3'; version++) {
         struct client client;
         struct served_verdict verdict =
@@ -369,8 +376,9 @@ UNIT_TEST(another_response_is_noted_unless_other_rows_may_be_stored)
     }
 }
 
-UNIT_TEST(a_history_holds_the_responses)
+static void a_history_holds_the_responses(void **state)
 {
+    (void)state;
     struct client client;
     start(&client, "faults", "none", EXPECTED);
     assert_int_equal(create_task(&client, QUEUE "-missing", "", 'a'), PORT_NOT_FOUND);
@@ -380,3 +388,13 @@ UNIT_TEST(a_history_holds_the_responses)
     assert_non_null(strstr(client.text, "queue"));
     stop(&client);
 }
+
+TEST_MAIN(backend,
+          TEST(the_verdict_follows_what_was_stored),
+          TEST(missing_evidence_is_never_a_pass),
+          TEST(the_control_endpoint_supplies_faults_time_and_evidence),
+          TEST(a_bad_control_request_spoils_the_pass),
+          TEST(other_destinations_do_not_move_seeded_faults),
+          TEST(a_cut_history_is_inconclusive_and_a_damaged_one_refused),
+          TEST(another_response_is_noted_unless_other_rows_may_be_stored),
+          TEST(a_history_holds_the_responses))

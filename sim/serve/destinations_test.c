@@ -71,8 +71,9 @@ static void create_tasks(struct client *client, const char *queue, const char *i
     }
 }
 
-UNIT_TEST(only_a_known_destination_is_judged)
+static void only_a_known_destination_is_judged(void **state)
 {
+    (void)state;
     static const struct {
         const char *in_a;
         const char *in_ab;
@@ -103,8 +104,9 @@ UNIT_TEST(only_a_known_destination_is_judged)
     }
 }
 
-UNIT_TEST(ignored_queue_settings_are_reported)
+static void ignored_queue_settings_are_reported(void **state)
 {
+    (void)state;
     struct client client = start(NULL);
     call(&client, V2 "CreateQueue", BYTES_LITERAL("\x0a\x16" PARENT "\x12\x21\x0a\x1f" QUEUES "x"));
     assert_int_equal(verdict_judge(client.backend, NULL, &client.pool).notes.count, 0);
@@ -118,3 +120,7 @@ UNIT_TEST(ignored_queue_settings_are_reported)
     assert_non_null(strstr(notes.items[0], "queue settings were ignored"));
     stop(&client);
 }
+
+TEST_MAIN(destinations,
+          TEST(only_a_known_destination_is_judged),
+          TEST(ignored_queue_settings_are_reported))

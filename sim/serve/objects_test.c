@@ -57,8 +57,9 @@ static void fails(const char *requests, const char *text)
     gives_at("gs://shop/out", requests, REPORT_FAILS, text);
 }
 
-UNIT_TEST(the_rows_of_all_objects_count)
+static void the_rows_of_all_objects_count(void **state)
 {
+    (void)state;
     passes(PUT("out/1", A B));
     passes(PUT("out/1", A) PUT("out/day=2/1", B) PUT("out/empty", ""));
     passes(PUT("out/1", "id,n\na,1\nb,2\n"));
@@ -69,8 +70,9 @@ UNIT_TEST(the_rows_of_all_objects_count)
     fails(PUT("out/1", A "{\"id\": \"b\", \"n\": 3}\n"), "is 3, expected 2");
 }
 
-UNIT_TEST(hidden_names_and_other_folders_are_not_read)
+static void hidden_names_and_other_folders_are_not_read(void **state)
 {
+    (void)state;
     passes(PUT("out/_tmp/1", A) PUT("out/.2", B) PUT("output", A) PUT("out/1", A B));
     passes(PUT("out/_1", A) PUT("tmp/2", B) COMPOSE("out%2F1", "out/_1", "tmp/2")
                DELETE("tmp%2F2"));
@@ -79,8 +81,9 @@ UNIT_TEST(hidden_names_and_other_folders_are_not_read)
     fails(PUT("out/1", A) PUT("out/2", B) COMPOSE("out%2F3", "out/1", "out/2"), "\"a\"");
 }
 
-UNIT_TEST(an_object_takes_its_rows_with_it)
+static void an_object_takes_its_rows_with_it(void **state)
 {
+    (void)state;
     passes(PUT("out/1", A) PUT("out/1", A B));
     passes(PUT("out/1", A) PUT("tmp", B) COMPOSE("out%2F1", "out/1", "tmp"));
     fails(PUT("out/1", A) PUT("out/1", B), "\"a\"");
@@ -88,9 +91,16 @@ UNIT_TEST(an_object_takes_its_rows_with_it)
     fails(PUT("out/1", A) PUT("out/2", B) DELETE("out%2F2"), "\"b\"");
 }
 
-UNIT_TEST(what_cannot_be_judged_is_inconclusive)
+static void what_cannot_be_judged_is_inconclusive(void **state)
 {
+    (void)state;
     gives_at(NULL, PUT("out/1", A B), REPORT_INCONCLUSIVE, "--destination gs://");
     gives_at("gs://shop/out", PUT("out/1", A) PUT("out/2", "?\xff"), REPORT_INCONCLUSIVE, "read");
     gives_at("gs://shop/out", PUT("out/1", A B) PUT("out/2", "{}"), REPORT_INCONCLUSIVE, "no key");
 }
+
+TEST_MAIN(objects,
+          TEST(the_rows_of_all_objects_count),
+          TEST(hidden_names_and_other_folders_are_not_read),
+          TEST(an_object_takes_its_rows_with_it),
+          TEST(what_cannot_be_judged_is_inconclusive))

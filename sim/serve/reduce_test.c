@@ -53,8 +53,9 @@ reduces_to(struct client client, const char *suspects, uint64_t runs_max, const 
     return client.runs;
 }
 
-UNIT_TEST(exactly_the_needed_faults_remain)
+static void exactly_the_needed_faults_remain(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     for (uint32_t subset = 0; subset < 256; subset++) {
         char needs[sizeof(ALL)] = "";
@@ -69,27 +70,38 @@ UNIT_TEST(exactly_the_needed_faults_remain)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_right_suspect_saves_the_search)
+static void a_right_suspect_saves_the_search(void **state)
 {
+    (void)state;
     assert_int_equal(reduces_to((struct client){.needs = "c"}, "c", 20, "c 3/3"), 5);
 }
 
-UNIT_TEST(a_flaky_failure_is_reported_as_flaky)
+static void a_flaky_failure_is_reported_as_flaky(void **state)
 {
+    (void)state;
     (void)reduces_to((struct client){.needs = "c", .lucky_run = 4}, "c", 20, "c 2/3");
     (void)reduces_to((struct client){.needs = "z"}, "c", 20, ALL " 0/3");
 }
 
-UNIT_TEST(the_budget_includes_the_confirmations)
+static void the_budget_includes_the_confirmations(void **state)
 {
+    (void)state;
     assert_int_equal(reduces_to((struct client){.needs = "c"}, "", 5, "abcd 3/3"), 5);
     assert_int_equal(reduces_to((struct client){.needs = "c"}, "", 2, ALL " 2/2"), 2);
 }
 
-UNIT_TEST(an_aborted_run_is_the_last_and_does_not_count)
+static void an_aborted_run_is_the_last_and_does_not_count(void **state)
 {
+    (void)state;
     assert_int_equal(
         reduces_to((struct client){.needs = "c", .aborted_run = 2}, "c", 20, ALL " 0/0"), 2);
     assert_int_equal(reduces_to((struct client){.needs = "c", .aborted_run = 4}, "c", 20, "c 1/1"),
                      4);
 }
+
+TEST_MAIN(reduce,
+          TEST(exactly_the_needed_faults_remain),
+          TEST(a_right_suspect_saves_the_search),
+          TEST(a_flaky_failure_is_reported_as_flaky),
+          TEST(the_budget_includes_the_confirmations),
+          TEST(an_aborted_run_is_the_last_and_does_not_count))

@@ -152,8 +152,9 @@ static void fails(const char *requests, const char *text)
     gives((struct options){.compare = "id,n"}, requests, REPORT_FAILS, text);
 }
 
-UNIT_TEST(every_appended_copy_must_be_right)
+static void every_appended_copy_must_be_right(void **state)
 {
+    (void)state;
     passes(QUEUE("q") TASK("q", RIGHT) TASK("q", RIGHT));
     fails(QUEUE("q") TASK("q", WRONG) TASK("q", RIGHT),
           "corrupt data: record \"a\": field \"n\" is 2, expected 1");
@@ -164,16 +165,18 @@ UNIT_TEST(every_appended_copy_must_be_right)
     fails(BIGQUERY("") INSERT("\2") INSERT("\1"), "is \"2\"");
 }
 
-UNIT_TEST(publishing_over_rest_keeps_data_and_attributes)
+static void publishing_over_rest_keeps_data_and_attributes(void **state)
 {
+    (void)state;
     passes(POST("{\"attributes\": {\"id\": \"a\", \"n\": \"1\"}}"));
     fails(POST("{\"data\": \"eyJpZCI6ImEiLCJuIjoiPz8_fn5-In0\"}"), "is \"???~~~\"");
     fails(POST("{\"data\": \"eyJpZCI6ImEiLCJuIjoiPz8/fn5+In0=\"}"), "is \"???~~~\"");
     gives((struct options){0}, POST("{\"data\": \"a b\"}"), REPORT_INCONCLUSIVE, "no write");
 }
 
-UNIT_TEST(the_last_update_of_a_row_counts)
+static void the_last_update_of_a_row_counts(void **state)
 {
+    (void)state;
     passes(BIGQUERY(PRIMARY_KEY) CHANGE("\2") CHANGE("\1"));
     fails(BIGQUERY(PRIMARY_KEY) CHANGE("\1") CHANGE("\2"), "is \"2\"");
     passes(SPANNER COMMIT(UPSERT, ROW("2")) COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, KEY_ONLY));
@@ -182,8 +185,9 @@ UNIT_TEST(the_last_update_of_a_row_counts)
     fails(SPANNER COMMIT(UPSERT, KEY_ONLY), "is missing");
 }
 
-UNIT_TEST(the_newest_cell_of_each_row_counts)
+static void the_newest_cell_of_each_row_counts(void **state)
 {
+    (void)state;
     passes(BIGTABLE PUT("r", EARLY, "2") PUT("r", LATE, "1"));
     fails(BIGTABLE PUT("r", LATE, "2") PUT("r", EARLY, "1"), "is \"2\"");
     fails(BIGTABLE PUT("r", EARLY, "2") PUT("s", LATE, "1"), "is \"2\"");
@@ -191,8 +195,9 @@ UNIT_TEST(the_newest_cell_of_each_row_counts)
           "is missing");
 }
 
-UNIT_TEST(only_the_named_fields_at_the_destination_count)
+static void only_the_named_fields_at_the_destination_count(void **state)
 {
+    (void)state;
     gives((struct options){.compare = "n=x.m"},
           QUEUE("q") TASK("q", "{\"id\": \"a\", \"n\": 2, \"x\": {\"m\": 1}}"),
           REPORT_NO_VIOLATION,
@@ -207,8 +212,9 @@ UNIT_TEST(only_the_named_fields_at_the_destination_count)
           "check --compare");
 }
 
-UNIT_TEST(the_report_says_that_values_were_not_judged)
+static void the_report_says_that_values_were_not_judged(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     const struct served_verdict verdict =
         judge(&pool, (struct options){0}, QUEUE("q") TASK("q", WRONG));
@@ -217,8 +223,9 @@ UNIT_TEST(the_report_says_that_values_were_not_judged)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_keyless_write_among_the_records_is_no_pass)
+static void a_keyless_write_among_the_records_is_no_pass(void **state)
 {
+    (void)state;
     static const char *const cases[] = {
         QUEUE("q") TASK("q", "{\"id\": \"a") TASK("q", RIGHT),
         QUEUE("q") TASK("q", RIGHT) TASK("q", ""),
@@ -237,8 +244,9 @@ UNIT_TEST(a_keyless_write_among_the_records_is_no_pass)
     }
 }
 
-UNIT_TEST(a_payload_that_cannot_be_read_blames_nobody)
+static void a_payload_that_cannot_be_read_blames_nobody(void **state)
 {
+    (void)state;
     const struct options options = {.key = "n", .expect = "[{\"n\": 1}, {\"n\": 2}]"};
     gives(options, PUBLISH("\n<?>"), REPORT_INCONCLUSIVE, "cannot read a payload in an unknown");
     gives(options,
@@ -250,8 +258,9 @@ UNIT_TEST(a_payload_that_cannot_be_read_blames_nobody)
     gives(options, PUBLISH("\n<m,n\n0,1\n0,2>"), REPORT_NO_VIOLATION, "");
 }
 
-UNIT_TEST(a_key_outside_the_payload_leaves_its_fields_to_compare)
+static void a_key_outside_the_payload_leaves_its_fields_to_compare(void **state)
 {
+    (void)state;
     const struct options options = {
         .key = "id=@url", .expect = "[{\"id\": \"h\", \"n\": 1}]", .compare = "n"};
     gives(options, QUEUE("q") TASK("q", "eyJuIjoxfQ=="), REPORT_NO_VIOLATION, "");
@@ -259,8 +268,9 @@ UNIT_TEST(a_key_outside_the_payload_leaves_its_fields_to_compare)
     gives(options, QUEUE("q") TASK("q", "?"), REPORT_INCONCLUSIVE, "cannot compare the field");
 }
 
-UNIT_TEST(destroyed_data_is_lost)
+static void destroyed_data_is_lost(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_ROW), "deleted by MutateRow"},
         {BIGTABLE PUT("r", EARLY, "1") MUTATE("r", DELETE_FAMILY), "deleted by MutateRow"},
@@ -281,8 +291,9 @@ UNIT_TEST(destroyed_data_is_lost)
     fails(BIGTABLE, "data loss");
 }
 
-UNIT_TEST(a_record_that_overwrites_another_loses_it)
+static void a_record_that_overwrites_another_loses_it(void **state)
 {
+    (void)state;
     const struct options options = {.key = "n", .expect = "[{\"n\": 1}, {\"n\": 2}]"};
     static const char *const cases[] = {
         BIGTABLE PUT("r", EARLY, "1") PUT("r", EARLY, "2"),
@@ -301,8 +312,9 @@ UNIT_TEST(a_record_that_overwrites_another_loses_it)
           "deleted by AppendRows");
 }
 
-UNIT_TEST(only_exactly_once_counts_writes_that_leave_no_trace)
+static void only_exactly_once_counts_writes_that_leave_no_trace(void **state)
 {
+    (void)state;
     static const char *const cases[] = {
         SPANNER COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, ROW("1")),
         BIGTABLE PUT("r", EARLY, "1") PUT("r", EARLY, "1"),
@@ -315,8 +327,9 @@ UNIT_TEST(only_exactly_once_counts_writes_that_leave_no_trace)
     }
 }
 
-UNIT_TEST(keys_match_by_type)
+static void keys_match_by_type(void **state)
 {
+    (void)state;
     static const struct {
         const char *key;
         const char *expected;
@@ -350,8 +363,9 @@ UNIT_TEST(keys_match_by_type)
     }
 }
 
-UNIT_TEST(a_message_may_hold_several_records)
+static void a_message_may_hold_several_records(void **state)
 {
+    (void)state;
     struct options options = {
         .expect = "[" RIGHT "," OTHER "]", .compare = "all", .guarantee = "exactly-once"};
     gives(options, PUBLISH("\n<[" RIGHT "," OTHER "]>"), REPORT_NO_VIOLATION, "");
@@ -374,8 +388,9 @@ UNIT_TEST(a_message_may_hold_several_records)
           "");
 }
 
-UNIT_TEST(every_version_of_a_key_is_appended)
+static void every_version_of_a_key_is_appended(void **state)
 {
+    (void)state;
     struct options options = {.expect = "[" RIGHT "," WRONG "]"};
     gives(options, QUEUE("q") TASK("q", WRONG) TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
     gives(options, QUEUE("q") TASK("q", RIGHT) TASK("q", RIGHT), REPORT_FAILS, "\"a\" (version 2)");
@@ -394,8 +409,9 @@ UNIT_TEST(every_version_of_a_key_is_appended)
           "duplicate");
 }
 
-UNIT_TEST(a_changelog_ends_with_its_last_version)
+static void a_changelog_ends_with_its_last_version(void **state)
 {
+    (void)state;
     struct options options = {
         .expect = "[" RIGHT "," WRONG "]", .compare = "all", .guarantee = "effectively-once"};
     gives(options,
@@ -418,8 +434,9 @@ UNIT_TEST(a_changelog_ends_with_its_last_version)
     gives(options, BIGQUERY(PRIMARY_KEY) CHANGE("\1"), REPORT_FAILS, "wrong final value");
 }
 
-UNIT_TEST(order_is_judged_by_first_writes_within_a_group)
+static void order_is_judged_by_first_writes_within_a_group(void **state)
 {
+    (void)state;
     struct options options = {.expect = "[" RIGHT "," OTHER "]", .order_by = "n"};
     gives(options, QUEUE("q") TASK("q", OTHER) TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
     options.expect = "[" RIGHT "," WRONG "]";
@@ -433,8 +450,9 @@ UNIT_TEST(order_is_judged_by_first_writes_within_a_group)
     gives(options, QUEUE("q") TASK("q", WRONG) TASK("q", RIGHT), REPORT_INCONCLUSIVE, "--order-by");
 }
 
-UNIT_TEST(a_duplicate_is_shown_with_the_record_that_it_displaced)
+static void a_duplicate_is_shown_with_the_record_that_it_displaced(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     const struct served_verdict verdict =
         judge(&pool,
@@ -445,8 +463,9 @@ UNIT_TEST(a_duplicate_is_shown_with_the_record_that_it_displaced)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(keyless_writes_elsewhere_are_lawful)
+static void keyless_writes_elsewhere_are_lawful(void **state)
 {
+    (void)state;
     const char *requests = QUEUE("q") QUEUE("r") TASK("q", RIGHT) TASK("r", "done");
     passes(requests);
     passes(BIGQUERY("") STREAM("Create", ">\x12<\x10\1>") STREAM("Finalize", "/streams/s1>")
@@ -455,8 +474,9 @@ UNIT_TEST(keyless_writes_elsewhere_are_lawful)
     passes(SPANNER COMMIT(UPSERT, ROW("1")) COMMIT(UPSERT, "\n<Ledger>\x12<k>\x1a<\n<\x1a<7>>>"));
 }
 
-UNIT_TEST(a_malformed_field_list_is_refused)
+static void a_malformed_field_list_is_refused(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"id", ""}, {"id", "a,,b"}, {"id", "a="}, {"id", "=a"}, {NULL, "a"}};
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -470,8 +490,9 @@ UNIT_TEST(a_malformed_field_list_is_refused)
 #define BOTH   "[" RIGHT "," OTHER "]"
 #define QUEUES QUEUE("q") QUEUE("r")
 
-UNIT_TEST(each_record_must_take_its_route)
+static void each_record_must_take_its_route(void **state)
 {
+    (void)state;
     struct options options = {
         .expect = BOTH, .route_by = "id", .routes = "b=" LOCATION "/queues/r"};
     gives(options, QUEUES TASK("q", RIGHT) TASK("r", OTHER), REPORT_INCONCLUSIVE, "has no route");
@@ -484,8 +505,9 @@ UNIT_TEST(each_record_must_take_its_route)
     gives(options, QUEUES TASK("r", RIGHT) TASK("r", OTHER), REPORT_FAILS, "it is skipped");
 }
 
-UNIT_TEST(bad_rows_and_no_others_end_as_declared)
+static void bad_rows_and_no_others_end_as_declared(void **state)
 {
+    (void)state;
     struct options options = {.expect = BOTH, .bad_rows = OTHER, .on_failure = "drop"};
     gives(options, QUEUES TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
     options.on_failure = "fail";
@@ -501,8 +523,9 @@ UNIT_TEST(bad_rows_and_no_others_end_as_declared)
     gives(options, QUEUES TASK("q", BOTH), REPORT_FAILS, "it is skipped");
 }
 
-UNIT_TEST(a_rejected_row_takes_its_request_with_it)
+static void a_rejected_row_takes_its_request_with_it(void **state)
 {
+    (void)state;
     struct options options = {.expect = BOTH, .rejected_rows = OTHER};
     gives(options, QUEUES TASK("q", BOTH), REPORT_FAILS, "data loss");
     gives(options, QUEUES TASK("q", BOTH) TASK("q", RIGHT), REPORT_NO_VIOLATION, "");
@@ -511,8 +534,9 @@ UNIT_TEST(a_rejected_row_takes_its_request_with_it)
     gives(options, QUEUES TASK("q", RIGHT) TASK("r", OTHER), REPORT_NO_VIOLATION, "");
 }
 
-UNIT_TEST(a_command_decodes_other_formats)
+static void a_command_decodes_other_formats(void **state)
 {
+    (void)state;
     struct options options = {.compare = "n"};
     gives(options, QUEUES TASK("q", "a 1"), REPORT_INCONCLUSIVE, "--decode");
     options.decode = "printf '{\"id\": \"%s\", \"n\": %s}' $(cat)";
@@ -522,8 +546,9 @@ UNIT_TEST(a_command_decodes_other_formats)
     gives(options, QUEUES TASK("q", "a 1"), REPORT_INCONCLUSIVE, "status 3");
 }
 
-UNIT_TEST(added_fields_are_free_only_where_a_record_has_no_value)
+static void added_fields_are_free_only_where_a_record_has_no_value(void **state)
 {
+    (void)state;
     struct options options = {.expect = "[" RIGHT ", {\"id\": \"b\"}]", .compare = "all"};
     gives(options, QUEUES TASK("q", BOTH), REPORT_FAILS, "expected no value");
     options.added = "n";
@@ -531,8 +556,9 @@ UNIT_TEST(added_fields_are_free_only_where_a_record_has_no_value)
     gives(options, QUEUES TASK("q", WRONG) TASK("q", OTHER), REPORT_FAILS, "corrupt data");
 }
 
-UNIT_TEST(a_changelog_may_be_change_events)
+static void a_changelog_may_be_change_events(void **state)
 {
+    (void)state;
     const struct options options = {.changelog = "upserts",
                                     .expect = "{\"op\": \"c\", \"after\": " RIGHT
                                               "}\n{\"op\": \"d\", \"before\": " RIGHT "}"};
@@ -540,3 +566,31 @@ UNIT_TEST(a_changelog_may_be_change_events)
     gives(options, SPANNER COMMIT(UPSERT, ROW("1")), REPORT_FAILS, "wrong final value");
     gives(options, QUEUES TASK("q", RIGHT), REPORT_INCONCLUSIVE, "does not apply");
 }
+
+TEST_MAIN(verdict,
+          TEST(each_record_must_take_its_route),
+          TEST(bad_rows_and_no_others_end_as_declared),
+          TEST(a_rejected_row_takes_its_request_with_it),
+          TEST(a_command_decodes_other_formats),
+          TEST(added_fields_are_free_only_where_a_record_has_no_value),
+          TEST(a_changelog_may_be_change_events),
+          TEST(every_appended_copy_must_be_right),
+          TEST(publishing_over_rest_keeps_data_and_attributes),
+          TEST(the_last_update_of_a_row_counts),
+          TEST(the_newest_cell_of_each_row_counts),
+          TEST(only_the_named_fields_at_the_destination_count),
+          TEST(the_report_says_that_values_were_not_judged),
+          TEST(a_keyless_write_among_the_records_is_no_pass),
+          TEST(a_payload_that_cannot_be_read_blames_nobody),
+          TEST(a_key_outside_the_payload_leaves_its_fields_to_compare),
+          TEST(destroyed_data_is_lost),
+          TEST(a_record_that_overwrites_another_loses_it),
+          TEST(only_exactly_once_counts_writes_that_leave_no_trace),
+          TEST(keys_match_by_type),
+          TEST(a_message_may_hold_several_records),
+          TEST(every_version_of_a_key_is_appended),
+          TEST(a_changelog_ends_with_its_last_version),
+          TEST(order_is_judged_by_first_writes_within_a_group),
+          TEST(a_duplicate_is_shown_with_the_record_that_it_displaced),
+          TEST(keyless_writes_elsewhere_are_lawful),
+          TEST(a_malformed_field_list_is_refused))

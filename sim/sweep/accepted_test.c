@@ -7,7 +7,7 @@
 #include "sim/sweep/summary.h"
 #include "sinks/base/test.h"
 
-UNIT_TEST(a_bad_line_is_named_and_nothing_is_accepted)
+static void a_bad_line_is_named_and_nothing_is_accepted(void **state)
 {
     static const char *const cases[][2] = {
         {"a/b why\nloss/x\n", "line 2: loss/x has no reason"},
@@ -21,6 +21,7 @@ UNIT_TEST(a_bad_line_is_named_and_nothing_is_accepted)
     };
     struct text_pool texts = {0};
     struct accepted accepted;
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         const char *problem = accepted_parse(&texts, bytes_of_text(cases[i][0]), &accepted);
         assert_non_null(problem);
@@ -37,12 +38,13 @@ static const char *pick(uint64_t *random, const char *const choices[4])
 }
 
 /* Files of 0 to ACCEPTED_MAX + 1 entries, with seeded spacing, comments and reasons. */
-UNIT_TEST(layout_does_not_change_the_entries)
+static void layout_does_not_change_the_entries(void **state)
 {
     static const char *const befores[] = {"", "\n", "  # a/b no entry\n", " \t"};
     static const char *const gaps[] = {" ", "\t", "    ", " # "};
     static const char *const reasons[] = {"x", "see #12: a/b", "d\xc3\xa9j\xc3\xa0 vu", "a\tb"};
     static const char *const ends[] = {"\n", "  \n", "\n\n", "\t\n"};
+    (void)state;
     for (uint32_t count = 0; count <= ACCEPTED_MAX + 1; count++) {
         struct text_pool texts = {0};
         struct accepted accepted;
@@ -72,8 +74,9 @@ static uint32_t match(const struct accepted *accepted, const char *id, const cha
     return accepted_match(accepted, (struct cause_key){id, triggers}, 0);
 }
 
-UNIT_TEST(an_entry_covers_only_its_triggers)
+static void an_entry_covers_only_its_triggers(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct accepted accepted;
     assert_null(accepted_parse(&texts,
@@ -108,8 +111,9 @@ UNIT_TEST(an_entry_covers_only_its_triggers)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_duplicate_covers_its_variants_only_by_their_triggers)
+static void a_duplicate_covers_its_variants_only_by_their_triggers(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct accepted accepted;
     assert_null(accepted_parse(&texts,
@@ -131,8 +135,9 @@ UNIT_TEST(a_duplicate_covers_its_variants_only_by_their_triggers)
 }
 
 /* Shards and workers add them in any order. The longest list does not fit. */
-UNIT_TEST(a_set_of_triggers_does_not_depend_on_their_order)
+static void a_set_of_triggers_does_not_depend_on_their_order(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     for (uint32_t count = 2; count <= 256; count *= 2) {
         struct triggers one = {""};
@@ -150,8 +155,9 @@ UNIT_TEST(a_set_of_triggers_does_not_depend_on_their_order)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(an_entry_covers_only_further_circumstances)
+static void an_entry_covers_only_further_circumstances(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct accepted accepted;
     assert_null(accepted_parse(
@@ -164,7 +170,7 @@ UNIT_TEST(an_entry_covers_only_further_circumstances)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_space_before_the_triggers_changes_nothing)
+static void a_space_before_the_triggers_changes_nothing(void **state)
 {
     static const char *const cases[][3] = {
         {"a/b [http_503]  why", "http_503", "why"},
@@ -175,6 +181,7 @@ UNIT_TEST(a_space_before_the_triggers_changes_nothing)
     };
     struct text_pool texts = {0};
     struct accepted accepted;
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         assert_null(accepted_parse(&texts, bytes_of_text(cases[i][0]), &accepted));
         assert_string_equal(accepted.entries[0].triggers, cases[i][1]);
@@ -183,11 +190,12 @@ UNIT_TEST(a_space_before_the_triggers_changes_nothing)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_window_covers_only_longer_delays)
+static void a_window_covers_only_longer_delays(void **state)
 {
     const struct cause_key finding = {"a/b", "restart"};
     struct text_pool texts = {0};
     struct accepted accepted;
+    (void)state;
     const char *line = accepted_with_window(&texts, "a/b[rescale,after=2h]  why", "59m 45s");
     line = accepted_widen(&texts, line, "restart");
     assert_string_equal(line, "a/b[restart,after=59m45s]  why");
@@ -210,7 +218,7 @@ summary_of(struct text_pool *texts, const struct accepted *accepted, const struc
     return summary;
 }
 
-UNIT_TEST(a_hazard_of_a_library_ends_no_search_and_hides_no_bug)
+static void a_hazard_of_a_library_ends_no_search_and_hides_no_bug(void **state)
 {
     struct text_pool texts = {0};
     struct accepted accepted = {0};
@@ -218,6 +226,7 @@ UNIT_TEST(a_hazard_of_a_library_ends_no_search_and_hides_no_bug)
                           .triggers = {"fault"},
                           .hazard = HAZARD_ENDLESS_COMMIT,
                           .oracles = 1};
+    (void)state;
     const struct summary *summary = summary_of(&texts, &accepted, &cause);
     assert_true(summary_breaks(summary, SUMMARY_ORACLES_ALL));
     assert_false(summary_breaks(summary, summary_stop_oracles("any")));
@@ -232,7 +241,7 @@ UNIT_TEST(a_hazard_of_a_library_ends_no_search_and_hides_no_bug)
 }
 
 /* Each row has a line, a finding, its triggers, and whether the line accepts it. */
-UNIT_TEST(a_line_accepts_only_what_was_split_off_its_id)
+static void a_line_accepts_only_what_was_split_off_its_id(void **state)
 {
     static const char *const cases[][4] = {
         {"loss/acknowledged-before-stored", "loss/left-by-rewind", "failed-request", "yes"},
@@ -259,6 +268,7 @@ UNIT_TEST(a_line_accepts_only_what_was_split_off_its_id)
     };
     struct text_pool texts = {0};
     struct accepted accepted;
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         const char *line = text_format(&texts, "%s why", cases[i][0]);
         assert_null(accepted_parse(&texts, bytes_of_text(line), &accepted));
@@ -269,11 +279,12 @@ UNIT_TEST(a_line_accepts_only_what_was_split_off_its_id)
 }
 
 /* The report offers a narrower line with the triggers that were seen, and that must still accept the finding. */
-UNIT_TEST(a_split_id_counts_with_its_former_trigger)
+static void a_split_id_counts_with_its_former_trigger(void **state)
 {
     const struct cause cause = {.id = "loss/worker/not-connected", .triggers = {"timeout"}};
     struct text_pool texts = {0};
     struct accepted accepted = {0};
+    (void)state;
     assert_null(
         accepted_parse(&texts, BYTES_LITERAL("loss/acknowledged-before-stored why"), &accepted));
     assert_string_equal(summary_of(&texts, &accepted, &cause)->accepted[0].triggers.text, "none");
@@ -281,7 +292,7 @@ UNIT_TEST(a_split_id_counts_with_its_former_trigger)
 }
 
 /* Each row has a line, a finding, and whether the report offers to replace the line. */
-UNIT_TEST(a_line_with_a_former_id_is_offered_for_replacement)
+static void a_line_with_a_former_id_is_offered_for_replacement(void **state)
 {
     static const char *const cases[][3] = {
         {"loss/Write/not-stored", "loss/commit/not-called", "yes"},
@@ -297,6 +308,7 @@ UNIT_TEST(a_line_with_a_former_id_is_offered_for_replacement)
     };
     struct text_pool texts = {0};
     struct accepted accepted;
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct report_violation violation = {.cause_or_null = cases[i][1],
                                              .triggers_or_null = "none",
@@ -309,3 +321,17 @@ UNIT_TEST(a_line_with_a_former_id_is_offered_for_replacement)
     }
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(accepted,
+          TEST(a_hazard_of_a_library_ends_no_search_and_hides_no_bug),
+          TEST(a_line_accepts_only_what_was_split_off_its_id),
+          TEST(a_split_id_counts_with_its_former_trigger),
+          TEST(a_line_with_a_former_id_is_offered_for_replacement),
+          TEST(a_space_before_the_triggers_changes_nothing),
+          TEST(a_window_covers_only_longer_delays),
+          TEST(an_entry_covers_only_its_triggers),
+          TEST(a_duplicate_covers_its_variants_only_by_their_triggers),
+          TEST(a_set_of_triggers_does_not_depend_on_their_order),
+          TEST(an_entry_covers_only_further_circumstances),
+          TEST(a_bad_line_is_named_and_nothing_is_accepted),
+          TEST(layout_does_not_change_the_entries))

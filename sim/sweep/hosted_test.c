@@ -43,7 +43,7 @@ static void plant(struct workshop *workshop, const char *old, const char *new)
     workshop_write(workshop, "sink.py", workshop_edit(workshop, source, old, new));
 }
 
-TEST_IN_WORKSHOP(a_correct_sink_holds_alike_in_any_number_of_processes)
+static void a_correct_sink_holds_alike_in_any_number_of_processes(void **state)
 {
     workshop_write(*state, "sink.py", source);
     workshop_must(
@@ -67,7 +67,7 @@ TEST_IN_WORKSHOP(a_correct_sink_holds_alike_in_any_number_of_processes)
                   0);
 }
 
-TEST_IN_WORKSHOP(a_loss_is_found_and_every_command_takes_it)
+static void a_loss_is_found_and_every_command_takes_it(void **state)
 {
     plant(*state, REFUSAL, "pass");
     workshop_must(*state,
@@ -95,7 +95,7 @@ TEST_IN_WORKSHOP(a_loss_is_found_and_every_command_takes_it)
     workshop_must(*state, "sh again", 0);
 }
 
-TEST_IN_WORKSHOP(the_users_rows_are_compared_by_field)
+static void the_users_rows_are_compared_by_field(void **state)
 {
     workshop_write(*state, "rows.jsonl", "{\"sku\":7,\"price\":1.25}\n{\"sku\":8,\"price\":2.5}\n");
     workshop_write(*state, "sink.py", source);
@@ -118,7 +118,7 @@ TEST_IN_WORKSHOP(the_users_rows_are_compared_by_field)
     workshop_says(*state, "field \"price\" of the row with key 7 is 1, expected 1.25");
 }
 
-TEST_IN_WORKSHOP(a_job_that_never_recovers_is_a_violation)
+static void a_job_that_never_recovers_is_a_violation(void **state)
 {
     plant(
         *state,
@@ -130,7 +130,7 @@ TEST_IN_WORKSHOP(a_job_that_never_recovers_is_a_violation)
     workshop_says(*state, "AssertionError: cannot restore");
 }
 
-TEST_IN_WORKSHOP(a_child_that_cannot_go_on_is_a_limit_and_leaves_no_process)
+static void a_child_that_cannot_go_on_is_a_limit_and_leaves_no_process(void **state)
 {
     static const struct {
         const char *instead;
@@ -159,7 +159,7 @@ TEST_IN_WORKSHOP(a_child_that_cannot_go_on_is_a_limit_and_leaves_no_process)
     }
 }
 
-TEST_IN_WORKSHOP(a_child_that_ends_the_search_leaves_earlier_findings)
+static void a_child_that_ends_the_search_leaves_earlier_findings(void **state)
 {
     plant(*state,
           WRITE,
@@ -171,7 +171,7 @@ TEST_IN_WORKSHOP(a_child_that_ends_the_search_leaves_earlier_findings)
 }
 
 /* The sink loses a row in each run, and blocks once the progress line has said so. */
-TEST_IN_WORKSHOP(a_timed_check_reports_from_inside_a_long_run)
+static void a_timed_check_reports_from_inside_a_long_run(void **state)
 {
     plant(*state,
           WRITE,
@@ -187,7 +187,7 @@ TEST_IN_WORKSHOP(a_timed_check_reports_from_inside_a_long_run)
     workshop_must(*state, "grep 'so far, the newest loss/' log", 0);
 }
 
-TEST_IN_WORKSHOP(a_sink_that_cannot_start_is_bad_usage)
+static void a_sink_that_cannot_start_is_bad_usage(void **state)
 {
     workshop_write(*state, "sink.py", source);
     workshop_must(*state, "SINKPROOF_PYTHON=/nonexistent " CHECK_SINK, 2);
@@ -215,7 +215,7 @@ TEST_IN_WORKSHOP(a_sink_that_cannot_start_is_bad_usage)
     workshop_says(*state, "no_such_module");
 }
 
-TEST_IN_WORKSHOP(a_process_that_keeps_memory_is_replaced)
+static void a_process_that_keeps_memory_is_replaced(void **state)
 {
     plant(*state,
           "        return Writer(context)\n",
@@ -225,7 +225,7 @@ TEST_IN_WORKSHOP(a_process_that_keeps_memory_is_replaced)
     workshop_says(*state, "kept growing in memory, so it was started again (2 runs)");
 }
 
-TEST_IN_WORKSHOP(a_process_that_leaves_folders_is_replaced)
+static void a_process_that_leaves_folders_is_replaced(void **state)
 {
     plant(*state,
           "        return Writer(context)\n",
@@ -236,7 +236,7 @@ TEST_IN_WORKSHOP(a_process_that_leaves_folders_is_replaced)
 }
 
 /* The process grows only in its first run, as a JVM does. */
-TEST_IN_WORKSHOP(a_large_process_may_keep_more_threads_before_it_is_replaced)
+static void a_large_process_may_keep_more_threads_before_it_is_replaced(void **state)
 {
     static const struct {
         int mebibytes;
@@ -260,7 +260,7 @@ TEST_IN_WORKSHOP(a_large_process_may_keep_more_threads_before_it_is_replaced)
     }
 }
 
-TEST_IN_WORKSHOP(runs_that_differ_are_located)
+static void runs_that_differ_are_located(void **state)
 {
     plant(*state,
           WRITE,
@@ -269,7 +269,7 @@ TEST_IN_WORKSHOP(runs_that_differ_are_located)
     workshop_says(*state, "differs from event");
 }
 
-TEST_IN_WORKSHOP(a_violation_that_does_not_come_again_keeps_its_trace)
+static void a_violation_that_does_not_come_again_keeps_its_trace(void **state)
 {
     plant(*state,
           WRITE,
@@ -300,7 +300,7 @@ TEST_IN_WORKSHOP(a_violation_that_does_not_come_again_keeps_its_trace)
     workshop_says(*state, "failed like this only when it was repeated");
 }
 
-TEST_IN_WORKSHOP(an_interrupt_ends_the_repetitions)
+static void an_interrupt_ends_the_repetitions(void **state)
 {
     /* The process that repeats runs is the second to write. It loses the one row of each run, and
      * interrupts the command in its second run. */
@@ -319,9 +319,26 @@ TEST_IN_WORKSHOP(an_interrupt_ends_the_repetitions)
     workshop_must(*state, "test -d run2 && test ! -d run3", 0);
 }
 
-TEST_IN_WORKSHOP(what_sinkproof_lacks_is_not_blamed_on_the_sink)
+static void what_sinkproof_lacks_is_not_blamed_on_the_sink(void **state)
 {
     plant(*state, "/v1/projects/p/topics/orders:publish", "/v9/unheard-of");
     workshop_must(*state, CHECK_SINK "--seeds 1-2", 4);
     workshop_says(*state, "a call that sinkproof refuses");
 }
+
+TEST_MAIN(hosted,
+          WORKSHOP_TEST(a_correct_sink_holds_alike_in_any_number_of_processes),
+          WORKSHOP_TEST(a_loss_is_found_and_every_command_takes_it),
+          WORKSHOP_TEST(the_users_rows_are_compared_by_field),
+          WORKSHOP_TEST(a_job_that_never_recovers_is_a_violation),
+          WORKSHOP_TEST(a_child_that_cannot_go_on_is_a_limit_and_leaves_no_process),
+          WORKSHOP_TEST(a_child_that_ends_the_search_leaves_earlier_findings),
+          WORKSHOP_TEST(a_timed_check_reports_from_inside_a_long_run),
+          WORKSHOP_TEST(a_sink_that_cannot_start_is_bad_usage),
+          WORKSHOP_TEST(a_process_that_keeps_memory_is_replaced),
+          WORKSHOP_TEST(a_process_that_leaves_folders_is_replaced),
+          WORKSHOP_TEST(a_large_process_may_keep_more_threads_before_it_is_replaced),
+          WORKSHOP_TEST(runs_that_differ_are_located),
+          WORKSHOP_TEST(a_violation_that_does_not_come_again_keeps_its_trace),
+          WORKSHOP_TEST(an_interrupt_ends_the_repetitions),
+          WORKSHOP_TEST(what_sinkproof_lacks_is_not_blamed_on_the_sink))

@@ -75,7 +75,7 @@ static void judge(struct bench *bench)
     summary_judge(&bench->summary, &bench->demand, &bench->texts, &bench->run);
 }
 
-UNIT_TEST_WITH(vacuous_runs_do_not_count, set_up, tear_down)
+static void vacuous_runs_do_not_count(void **state)
 {
     struct bench *bench = *state;
     add_many(bench, 60, RUN_VACUOUS);
@@ -88,7 +88,7 @@ UNIT_TEST_WITH(vacuous_runs_do_not_count, set_up, tear_down)
     assert_int_equal(summary_status(&bench->run), STATUS_BROKEN);
 }
 
-UNIT_TEST_WITH(a_quiet_sweep_holds, set_up, tear_down)
+static void a_quiet_sweep_holds(void **state)
 {
     struct bench *bench = *state;
     add_many(bench, 500, RUN_OK);
@@ -99,7 +99,7 @@ UNIT_TEST_WITH(a_quiet_sweep_holds, set_up, tear_down)
     assert_int_equal(summary_status(&bench->run), STATUS_OK);
 }
 
-UNIT_TEST_WITH(a_fault_kind_that_never_fired_is_missing, set_up, tear_down)
+static void a_fault_kind_that_never_fired_is_missing(void **state)
 {
     struct bench *bench = *state;
     bench->demand.kinds = UINT32_C(1) << FAULT_REQUEST_LOST | UINT32_C(1) << FAULT_LATENCY;
@@ -116,7 +116,7 @@ UNIT_TEST_WITH(a_fault_kind_that_never_fired_is_missing, set_up, tear_down)
 
 /* Goal: the share is one in a hundred, at least one, at most a hundred. Method: read what is wanted
  * of budgets around the bounds. */
-UNIT_TEST_WITH(how_often_a_kind_must_fire_grows_with_the_budget, set_up, tear_down)
+static void how_often_a_kind_must_fire_grows_with_the_budget(void **state)
 {
     struct bench *bench = *state;
     static const uint64_t budgets[][2] = {{50, 1}, {2000, 20}, {10000, 100}, {1000000, 100}};
@@ -132,7 +132,7 @@ UNIT_TEST_WITH(how_often_a_kind_must_fire_grows_with_the_budget, set_up, tear_do
     assert_int_equal(bench->run.kinds[0].wanted, 0);
 }
 
-UNIT_TEST_WITH(a_claim_asks_for_its_budget_crashes_and_marks, set_up, tear_down)
+static void a_claim_asks_for_its_budget_crashes_and_marks(void **state)
 {
     struct bench *bench = *state;
     bench->demand.kinds = UINT32_C(1) << FAULT_CRASH;
@@ -156,7 +156,7 @@ UNIT_TEST_WITH(a_claim_asks_for_its_budget_crashes_and_marks, set_up, tear_down)
     assert_int_equal(bench->run.crashes.wanted, 350);
 }
 
-UNIT_TEST_WITH(a_mark_of_an_oracle_that_does_not_judge_is_not_asked_for, set_up, tear_down)
+static void a_mark_of_an_oracle_that_does_not_judge_is_not_asked_for(void **state)
 {
     struct bench *bench = *state;
     bench->demand.is_claim = true;
@@ -172,7 +172,7 @@ UNIT_TEST_WITH(a_mark_of_an_oracle_that_does_not_judge_is_not_asked_for, set_up,
     assert_int_equal(bench->run.verdict, REPORT_HOLDS);
 }
 
-UNIT_TEST_WITH(an_expected_failure_must_be_seen_by_its_oracle, set_up, tear_down)
+static void an_expected_failure_must_be_seen_by_its_oracle(void **state)
 {
     struct bench *bench = *state;
     bench->demand.expected = REPORT_FAILS;
@@ -194,7 +194,7 @@ UNIT_TEST_WITH(an_expected_failure_must_be_seen_by_its_oracle, set_up, tear_down
     assert_false(bench->run.as_expected);
 }
 
-UNIT_TEST_WITH(a_refusal_is_a_verdict, set_up, tear_down)
+static void a_refusal_is_a_verdict(void **state)
 {
     struct bench *bench = *state;
     (void)snprintf(bench->result.message, sizeof bench->result.message, "option x is 3");
@@ -208,7 +208,7 @@ UNIT_TEST_WITH(a_refusal_is_a_verdict, set_up, tear_down)
     assert_int_equal(summary_status(&bench->run), STATUS_OK);
 }
 
-UNIT_TEST_WITH(a_limit_has_a_status_of_its_own, set_up, tear_down)
+static void a_limit_has_a_status_of_its_own(void **state)
 {
     struct bench *bench = *state;
     add_many(bench, 200, RUN_OK);
@@ -220,7 +220,7 @@ UNIT_TEST_WITH(a_limit_has_a_status_of_its_own, set_up, tear_down)
     assert_int_equal(summary_status(&bench->run), STATUS_INTERNAL);
 }
 
-UNIT_TEST_WITH(the_lowest_seed_of_each_kind_of_violation_is_kept, set_up, tear_down)
+static void the_lowest_seed_of_each_kind_of_violation_is_kept(void **state)
 {
     struct bench *bench = *state;
     add_violation(bench, 50, 3, 1);
@@ -234,7 +234,7 @@ UNIT_TEST_WITH(the_lowest_seed_of_each_kind_of_violation_is_kept, set_up, tear_d
     assert_int_equal(bench->summary.violating, 4);
 }
 
-UNIT_TEST_WITH(a_lost_run_is_a_violation_of_crash_or_hang, set_up, tear_down)
+static void a_lost_run_is_a_violation_of_crash_or_hang(void **state)
 {
     struct bench *bench = *state;
     add_many(bench, 10, RUN_OK);
@@ -270,7 +270,7 @@ static void assert_same(const struct summary *a, const struct summary *b)
 
 /* Goal: a sweep in parts is the sweep. Method: add the same runs to one summary, and to three that
  * are joined in order. */
-UNIT_TEST_WITH(parts_join_to_the_whole, set_up, tear_down)
+static void parts_join_to_the_whole(void **state)
 {
     struct bench *bench = *state;
     struct summary *parts = calloc(3, sizeof *parts);
@@ -304,7 +304,7 @@ UNIT_TEST_WITH(parts_join_to_the_whole, set_up, tear_down)
 }
 
 /* Goal: of each mark, how many runs reached it and which was the first, however the seeds are cut. */
-UNIT_TEST_WITH(marks_are_counted_with_their_first_seed, set_up, tear_down)
+static void marks_are_counted_with_their_first_seed(void **state)
 {
     struct bench *bench = *state;
     const uint32_t place = MARK_LINK_PAUSED;
@@ -333,7 +333,7 @@ UNIT_TEST_WITH(marks_are_counted_with_their_first_seed, set_up, tear_down)
 }
 
 /* Goal: a mark that the scenario must reach is asked for once all of its seeds were run. */
-UNIT_TEST_WITH(what_must_be_reached_is_asked_of_all_seeds, set_up, tear_down)
+static void what_must_be_reached_is_asked_of_all_seeds(void **state)
 {
     struct bench *bench = *state;
     const struct report_count must[] = {{"scenario: a.b", 0, 1}, {"scenario: c.d", 3, 1}};
@@ -355,8 +355,9 @@ UNIT_TEST_WITH(what_must_be_reached_is_asked_of_all_seeds, set_up, tear_down)
     assert_int_equal(bench->run.verdict, REPORT_HOLDS);
 }
 
-UNIT_TEST(every_oracle_has_one_name_that_is_read_back)
+static void every_oracle_has_one_name_that_is_read_back(void **state)
 {
+    (void)state;
     uint8_t oracle = 0;
     for (uint8_t i = 0; i < oracle_type_count; i++) {
         assert_int_equal(summary_oracle_parse(summary_oracle_name(i), &oracle), ERR_OK);
@@ -368,3 +369,22 @@ UNIT_TEST(every_oracle_has_one_name_that_is_read_back)
     assert_int_equal(oracle, SUMMARY_ORACLE_HANG);
     assert_int_equal(summary_oracle_parse("no-such", &oracle), ERR_NOT_FOUND);
 }
+
+#define RUN_TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
+
+TEST_MAIN(summary,
+          RUN_TEST(vacuous_runs_do_not_count),
+          RUN_TEST(a_quiet_sweep_holds),
+          RUN_TEST(a_fault_kind_that_never_fired_is_missing),
+          RUN_TEST(how_often_a_kind_must_fire_grows_with_the_budget),
+          RUN_TEST(a_claim_asks_for_its_budget_crashes_and_marks),
+          RUN_TEST(a_mark_of_an_oracle_that_does_not_judge_is_not_asked_for),
+          RUN_TEST(an_expected_failure_must_be_seen_by_its_oracle),
+          RUN_TEST(a_refusal_is_a_verdict),
+          RUN_TEST(a_limit_has_a_status_of_its_own),
+          RUN_TEST(the_lowest_seed_of_each_kind_of_violation_is_kept),
+          RUN_TEST(a_lost_run_is_a_violation_of_crash_or_hang),
+          RUN_TEST(parts_join_to_the_whole),
+          RUN_TEST(marks_are_counted_with_their_first_seed),
+          RUN_TEST(what_must_be_reached_is_asked_of_all_seeds),
+          TEST(every_oracle_has_one_name_that_is_read_back))

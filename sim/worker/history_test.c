@@ -35,8 +35,9 @@ static struct bytes record(struct text_pool *pool, uint64_t seed)
     return file;
 }
 
-UNIT_TEST(the_last_run_can_be_replayed_again_and_again)
+static void the_last_run_can_be_replayed_again_and_again(void **state)
 {
+    (void)state;
     for (uint64_t seed = 1; seed <= 300; seed++) {
         struct text_pool pool = {0};
         struct worker_history history = {0};
@@ -63,8 +64,9 @@ UNIT_TEST(the_last_run_can_be_replayed_again_and_again)
     }
 }
 
-UNIT_TEST(a_cut_or_damaged_file_is_refused)
+static void a_cut_or_damaged_file_is_refused(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     struct worker_history history = {0};
     const struct bytes file = record(&pool, 1);
@@ -77,8 +79,9 @@ UNIT_TEST(a_cut_or_damaged_file_is_refused)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_file_without_a_recording_gives_the_requests_of_its_last_run)
+static void a_file_without_a_recording_gives_the_requests_of_its_last_run(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     struct worker_history history = {.mode = WORKER_HISTORY_RECORDS};
     (void)worker_history_command(&history, &pool, (const char *const[]){"node", NULL});
@@ -104,3 +107,8 @@ UNIT_TEST(a_file_without_a_recording_gives_the_requests_of_its_last_run)
     worker_history_fini(&history);
     text_pool_fini(&pool);
 }
+
+TEST_MAIN(worker_history,
+          TEST(a_file_without_a_recording_gives_the_requests_of_its_last_run),
+          TEST(the_last_run_can_be_replayed_again_and_again),
+          TEST(a_cut_or_damaged_file_is_refused))

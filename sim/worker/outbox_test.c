@@ -30,8 +30,9 @@ static const char *first_cancelled(const char *const topics[CALLS], uint64_t fir
     return topics[cancel.request - 1];
 }
 
-UNIT_TEST(cancellations_follow_from_the_content_of_their_calls)
+static void cancellations_follow_from_the_content_of_their_calls(void **state)
 {
+    (void)state;
     static const char *const one_way[] = {"orders", "refunds"};
     static const char *const other_way[] = {"refunds", "orders"};
     const char *expected = first_cancelled(one_way, 1);
@@ -39,3 +40,5 @@ UNIT_TEST(cancellations_follow_from_the_content_of_their_calls)
     assert_string_equal(first_cancelled(other_way, 1), expected);
     assert_string_equal(first_cancelled(other_way, 2), expected);
 }
+
+TEST_MAIN(outbox, TEST(cancellations_follow_from_the_content_of_their_calls))

@@ -21,8 +21,9 @@ static const struct {
     {"+PONG 200\r\n\r\n", 0, PUSH_NO_RESPONSE},
 };
 
-UNIT_TEST(only_a_whole_response_has_a_status)
+static void only_a_whole_response_has_a_status(void **state)
 {
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(responses); i++) {
         const struct bytes text = bytes_of_text(responses[i].text);
         assert_int_equal(push_request_status(text, false), responses[i].while_open);
@@ -33,8 +34,9 @@ UNIT_TEST(only_a_whole_response_has_a_status)
     }
 }
 
-UNIT_TEST(closing_decides_every_damaged_response_and_changes_no_status)
+static void closing_decides_every_damaged_response_and_changes_no_status(void **state)
 {
+    (void)state;
     for (uint64_t seed = 1; seed <= 5000; seed++) {
         const struct bytes text = bytes_of_text(responses[seed % ARRAY_COUNT(responses)].text);
         uint8_t copy[128];
@@ -49,8 +51,9 @@ UNIT_TEST(closing_decides_every_damaged_response_and_changes_no_status)
 #define HEADERS        "Host: shop.example\r\nContent-Length: 2\r\nA: b\r\n\r\n{}"
 #define AS_GET(target) "GET " target " HTTP/1.1\r\nHost: shop.example\r\nA: b\r\n\r\n"
 
-UNIT_TEST(a_redirect_is_followed_only_on_the_same_host)
+static void a_redirect_is_followed_only_on_the_same_host(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"307 x\r\nlocation: https://Shop.example/a/", "POST /a/ HTTP/1.1\r\n" HEADERS},
         {"308 x\r\nLocation: //shop.example", "POST / HTTP/1.1\r\n" HEADERS},
@@ -77,8 +80,9 @@ UNIT_TEST(a_redirect_is_followed_only_on_the_same_host)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(only_seconds_in_the_head_ask_for_a_pause)
+static void only_seconds_in_the_head_ask_for_a_pause(void **state)
 {
+    (void)state;
     assert_int_equal(
         push_request_retry_after(BYTES_LITERAL("HTTP/1.1 503 x\r\nRETRY-after: 90\r\n\r\n")), 90);
     assert_int_equal(
@@ -87,3 +91,9 @@ UNIT_TEST(only_seconds_in_the_head_ask_for_a_pause)
     assert_int_equal(
         push_request_retry_after(BYTES_LITERAL("HTTP/1.1 503 x\r\n\r\nRetry-After: 9\r\n")), 0);
 }
+
+TEST_MAIN(push_request,
+          TEST(a_redirect_is_followed_only_on_the_same_host),
+          TEST(only_seconds_in_the_head_ask_for_a_pause),
+          TEST(only_a_whole_response_has_a_status),
+          TEST(closing_decides_every_damaged_response_and_changes_no_status))

@@ -12,8 +12,9 @@
 #include <unistd.h>
 
 /* The ticks are too short to sleep in, so the child runs only if the slice waits for it. */
-UNIT_TEST(a_busy_child_gets_its_processor_time)
+static void a_busy_child_gets_its_processor_time(void **state)
 {
+    (void)state;
     const pid_t child = fork();
     assert_true(child >= 0);
     if (child == 0) {
@@ -30,8 +31,13 @@ UNIT_TEST(a_busy_child_gets_its_processor_time)
     assert_true(time.used >= MS(100));
 }
 
-UNIT_TEST(jobs_are_bounded_but_never_fewer_than_processors)
+static void jobs_are_bounded_but_never_fewer_than_processors(void **state)
 {
+    (void)state;
     assert_in_range(real_time_jobs(2), 2, 16);
     assert_int_equal(real_time_jobs(64), 64);
 }
+
+TEST_MAIN(real_time,
+          cmocka_unit_test(a_busy_child_gets_its_processor_time),
+          cmocka_unit_test(jobs_are_bounded_but_never_fewer_than_processors))

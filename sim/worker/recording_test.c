@@ -15,8 +15,9 @@ static struct bytes joined(struct text_pool *pool)
                                              BYTES_LITERAL("#0 a step\n")});
 }
 
-UNIT_TEST(both_parts_come_back)
+static void both_parts_come_back(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     struct bytes content = joined(&pool);
     const struct recording recording = recording_take(&content);
@@ -28,8 +29,9 @@ UNIT_TEST(both_parts_come_back)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(any_change_or_cut_of_a_recording_is_noticed)
+static void any_change_or_cut_of_a_recording_is_noticed(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     const struct bytes whole = joined(&pool);
     for (size_t at = sizeof "history" - 1; at < whole.size; at++) {
@@ -43,3 +45,5 @@ UNIT_TEST(any_change_or_cut_of_a_recording_is_noticed)
     }
     text_pool_fini(&pool);
 }
+
+TEST_MAIN(recording, TEST(both_parts_come_back), TEST(any_change_or_cut_of_a_recording_is_noticed))

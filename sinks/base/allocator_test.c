@@ -6,8 +6,9 @@
 
 #include <string.h>
 
-UNIT_TEST(zeroed_memory_is_zero)
+static void zeroed_memory_is_zero(void **state)
 {
+    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     for (size_t size = 1; size < 200; size++) {
         uint8_t *dirty = allocator_take(&allocator, size);
@@ -23,8 +24,9 @@ UNIT_TEST(zeroed_memory_is_zero)
     }
 }
 
-UNIT_TEST(memory_is_aligned_for_any_type)
+static void memory_is_aligned_for_any_type(void **state)
 {
+    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     for (size_t size = 1; size < 200; size++) {
         void *memory = allocator_take(&allocator, size);
@@ -33,8 +35,9 @@ UNIT_TEST(memory_is_aligned_for_any_type)
     }
 }
 
-UNIT_TEST(giving_null_does_nothing)
+static void giving_null_does_nothing(void **state)
 {
+    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     allocator_give(&allocator, NULL, 8);
@@ -42,8 +45,9 @@ UNIT_TEST(giving_null_does_nothing)
     assert_int_equal(memory.live, 0);
 }
 
-UNIT_TEST(the_limit_is_null_and_not_a_check)
+static void the_limit_is_null_and_not_a_check(void **state)
 {
+    (void)state;
     struct test_memory memory = {.fail_at = 1};
     const struct allocator allocator = test_allocator(&memory);
     assert_null(allocator_take(&allocator, 8));
@@ -51,8 +55,9 @@ UNIT_TEST(the_limit_is_null_and_not_a_check)
     assert_null(allocator_take_zeroed(&allocator, 8));
 }
 
-UNIT_TEST(taking_nothing_is_a_check)
+static void taking_nothing_is_a_check(void **state)
 {
+    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     void *memory = NULL;
     expect_check_failure(memory = allocator_take(&allocator, 0));
@@ -60,8 +65,9 @@ UNIT_TEST(taking_nothing_is_a_check)
     assert_null(memory);
 }
 
-UNIT_TEST(the_test_allocator_fails_exactly_the_nth_time)
+static void the_test_allocator_fails_exactly_the_nth_time(void **state)
 {
+    (void)state;
     struct test_memory memory = {.fail_at = 3};
     const struct allocator allocator = test_allocator(&memory);
     for (uint64_t n = 1; n <= 5; n++) {
@@ -72,8 +78,9 @@ UNIT_TEST(the_test_allocator_fails_exactly_the_nth_time)
     assert_int_equal(memory.calls, 5);
 }
 
-UNIT_TEST(the_test_allocator_counts_what_is_outstanding)
+static void the_test_allocator_counts_what_is_outstanding(void **state)
 {
+    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     void *a = allocator_take(&allocator, 8);
@@ -85,11 +92,22 @@ UNIT_TEST(the_test_allocator_counts_what_is_outstanding)
     assert_int_equal(memory.live, 0);
 }
 
-UNIT_TEST(giving_back_another_size_is_a_check_of_the_test_allocator)
+static void giving_back_another_size_is_a_check_of_the_test_allocator(void **state)
 {
+    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     void *block = allocator_take(&allocator, 8);
     expect_check_failure(allocator_give(&allocator, block, 9));
     allocator_give(&allocator, block, 8);
 }
+
+TEST_MAIN(allocator,
+          TEST(zeroed_memory_is_zero),
+          TEST(memory_is_aligned_for_any_type),
+          TEST(giving_null_does_nothing),
+          TEST(the_limit_is_null_and_not_a_check),
+          TEST(taking_nothing_is_a_check),
+          TEST(the_test_allocator_fails_exactly_the_nth_time),
+          TEST(the_test_allocator_counts_what_is_outstanding),
+          TEST(giving_back_another_size_is_a_check_of_the_test_allocator))

@@ -7,8 +7,9 @@
 
 #include <sodium.h>
 
-UNIT_TEST(every_length_agrees_with_libsodium)
+static void every_length_agrees_with_libsodium(void **state)
 {
+    (void)state;
     uint8_t data[300] = {0};
     uint8_t text[400];
     char expected[401];
@@ -20,3 +21,5 @@ UNIT_TEST(every_length_agrees_with_libsodium)
         data[size] = (uint8_t)digest_fold(1, size);
     }
 }
+
+TEST_MAIN(base64, TEST(every_length_agrees_with_libsodium))

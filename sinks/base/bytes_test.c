@@ -8,8 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-UNIT_TEST(equality_needs_the_same_size_and_bytes)
+static void equality_needs_the_same_size_and_bytes(void **state)
 {
+    (void)state;
     assert_true(bytes_equal(BYTES_LITERAL("ab"), bytes_of_text("ab")));
     assert_true(bytes_equal((struct bytes){0}, BYTES_LITERAL("")));
     assert_false(bytes_equal(BYTES_LITERAL("ab"), BYTES_LITERAL("abc")));
@@ -18,8 +19,9 @@ UNIT_TEST(equality_needs_the_same_size_and_bytes)
 }
 
 /* Every pair of a strictly ascending list, both ways round. */
-UNIT_TEST(comparison_is_unsigned_and_shorter_first)
+static void comparison_is_unsigned_and_shorter_first(void **state)
 {
+    (void)state;
     const struct bytes ascending[] = {{0},
                                       BYTES_LITERAL("\0"),
                                       BYTES_LITERAL("\0\0"),
@@ -38,8 +40,9 @@ UNIT_TEST(comparison_is_unsigned_and_shorter_first)
     }
 }
 
-UNIT_TEST(hex_is_lowercase_with_two_digits_per_byte)
+static void hex_is_lowercase_with_two_digits_per_byte(void **state)
 {
+    (void)state;
     char text[] = "##########";
     bytes_to_hex(BYTES_LITERAL("\x00\x0f\xa0\xff"), text);
     assert_string_equal(text, "000fa0ff##");
@@ -64,8 +67,9 @@ static size_t shortest(uint32_t code)
 
 /* All 2^21 values that four bytes can hold, in each size they fit into: only the shortest form of a
  * scalar value passes. */
-UNIT_TEST(utf8_is_exactly_the_shortest_form_of_every_scalar_value)
+static void utf8_is_exactly_the_shortest_form_of_every_scalar_value(void **state)
 {
+    (void)state;
     uint8_t encoded[4];
     for (uint32_t code = 0; code < 0x200000; code++) {
         const bool scalar = code <= 0x10ffff && (code < 0xd800 || code > 0xdfff);
@@ -103,8 +107,9 @@ static bool is_utf8_by_encoding(struct bytes source)
 }
 
 /* Every sequence of up to three bytes, in memory of just that size. */
-UNIT_TEST(utf8_agrees_with_a_naive_decoder_on_all_short_texts)
+static void utf8_agrees_with_a_naive_decoder_on_all_short_texts(void **state)
 {
+    (void)state;
     for (size_t size = 1; size <= 3; size++) {
         uint8_t *data = malloc(size);
         assert_non_null(data);
@@ -121,8 +126,9 @@ UNIT_TEST(utf8_agrees_with_a_naive_decoder_on_all_short_texts)
     }
 }
 
-UNIT_TEST(utf8_cut_short_is_refused_at_every_byte)
+static void utf8_cut_short_is_refused_at_every_byte(void **state)
 {
+    (void)state;
     const struct bytes text = BYTES_LITERAL("\xf0\x9f\x98\x80");
     assert_true(bytes_is_utf8(text));
     assert_true(bytes_is_utf8((struct bytes){text.data, 0}));
@@ -151,8 +157,9 @@ static void write_all(struct byte_writer *writer)
                   "\x14\x15\x16\x17\x18\x19\xac\x02\xfe\x00\xff"                                   \
                   "text1200")
 
-UNIT_TEST(the_writer_writes_each_kind_in_its_byte_order)
+static void the_writer_writes_each_kind_in_its_byte_order(void **state)
 {
+    (void)state;
     uint8_t data[64];
     struct byte_writer writer;
     byte_writer_init(&writer, data, sizeof(data));
@@ -162,8 +169,9 @@ UNIT_TEST(the_writer_writes_each_kind_in_its_byte_order)
 }
 
 /* At every capacity the memory holds the prefix, and not one byte after it is touched. */
-UNIT_TEST(the_writer_never_writes_past_any_capacity)
+static void the_writer_never_writes_past_any_capacity(void **state)
 {
+    (void)state;
     const struct bytes all = ALL;
     for (size_t capacity = 0; capacity <= all.size; capacity++) {
         uint8_t data[64];
@@ -180,8 +188,9 @@ UNIT_TEST(the_writer_never_writes_past_any_capacity)
     }
 }
 
-UNIT_TEST(a_writer_without_memory_measures)
+static void a_writer_without_memory_measures(void **state)
 {
+    (void)state;
     struct byte_writer writer;
     byte_writer_init(&writer, NULL, 0);
     assert_false(writer.overflowed);
@@ -191,8 +200,9 @@ UNIT_TEST(a_writer_without_memory_measures)
     assert_int_equal(byte_writer_view(&writer).size, 0);
 }
 
-UNIT_TEST(nothing_fits_into_no_capacity)
+static void nothing_fits_into_no_capacity(void **state)
 {
+    (void)state;
     struct byte_writer writer;
     byte_writer_init(&writer, NULL, 0);
     byte_writer_bytes(&writer, (struct bytes){0});
@@ -201,8 +211,9 @@ UNIT_TEST(nothing_fits_into_no_capacity)
     assert_int_equal(writer.size, 0);
 }
 
-UNIT_TEST(after_an_overflow_smaller_writes_do_not_slip_in)
+static void after_an_overflow_smaller_writes_do_not_slip_in(void **state)
 {
+    (void)state;
     uint8_t data[4] = {0};
     struct byte_writer writer;
     byte_writer_init(&writer, data, sizeof(data));
@@ -213,8 +224,9 @@ UNIT_TEST(after_an_overflow_smaller_writes_do_not_slip_in)
     assert_bytes_equal(byte_writer_view(&writer), BYTES_LITERAL("\1\2\3\4"));
 }
 
-UNIT_TEST(a_size_that_wraps_is_a_check)
+static void a_size_that_wraps_is_a_check(void **state)
 {
+    (void)state;
     struct byte_writer writer;
     byte_writer_init(&writer, NULL, 0);
     byte_writer_bytes(&writer, (struct bytes){(const uint8_t *)"", SIZE_MAX});
@@ -222,8 +234,9 @@ UNIT_TEST(a_size_that_wraps_is_a_check)
     expect_check_failure(byte_writer_u8(&writer, 0));
 }
 
-UNIT_TEST(decimals_have_no_leading_zeros)
+static void decimals_have_no_leading_zeros(void **state)
 {
+    (void)state;
     uint8_t data[64];
     struct byte_writer writer;
     byte_writer_init(&writer, data, sizeof(data));
@@ -249,8 +262,9 @@ static void read_all(struct byte_reader *reader)
     assert_bytes_equal(byte_reader_bytes(reader, 8), BYTES_LITERAL("text1200"));
 }
 
-UNIT_TEST(the_reader_reads_what_the_writer_wrote)
+static void the_reader_reads_what_the_writer_wrote(void **state)
 {
+    (void)state;
     struct byte_reader reader;
     byte_reader_init(&reader, ALL);
     read_all(&reader);
@@ -281,8 +295,9 @@ static uint64_t read_nth(struct byte_reader *reader, size_t nth)
 
 /* Cut the input at every length, in memory of just that size: reads within it succeed, the first
  * past it fails and stays where it began, and all later ones give 0. */
-UNIT_TEST(the_reader_fails_at_every_truncation_and_stays_failed)
+static void the_reader_fails_at_every_truncation_and_stays_failed(void **state)
 {
+    (void)state;
     static const size_t ends[] = {1, 5, 13, 17, 25, 27, 30};
     for (size_t size = 0; size < 30; size++) {
         uint8_t *data = malloc(size + (size == 0));
@@ -303,8 +318,9 @@ UNIT_TEST(the_reader_fails_at_every_truncation_and_stays_failed)
     }
 }
 
-UNIT_TEST(a_failed_reader_does_not_read_what_would_fit)
+static void a_failed_reader_does_not_read_what_would_fit(void **state)
 {
+    (void)state;
     struct byte_reader reader;
     byte_reader_init(&reader, BYTES_LITERAL("\x01\x02"));
     assert_int_equal(byte_reader_u32_be(&reader), 0);
@@ -313,8 +329,9 @@ UNIT_TEST(a_failed_reader_does_not_read_what_would_fit)
     assert_true(reader.failed);
 }
 
-UNIT_TEST(a_size_near_the_maximum_fails_and_does_not_wrap)
+static void a_size_near_the_maximum_fails_and_does_not_wrap(void **state)
 {
+    (void)state;
     struct byte_reader reader;
     byte_reader_init(&reader, BYTES_LITERAL("\x01\x02"));
     assert_int_equal(byte_reader_u8(&reader), 1);
@@ -322,8 +339,9 @@ UNIT_TEST(a_size_near_the_maximum_fails_and_does_not_wrap)
     assert_true(reader.failed);
 }
 
-UNIT_TEST(no_bytes_can_be_read_from_nothing)
+static void no_bytes_can_be_read_from_nothing(void **state)
 {
+    (void)state;
     struct byte_reader reader;
     byte_reader_init(&reader, (struct bytes){0});
     assert_int_equal(byte_reader_bytes(&reader, 0).size, 0);
@@ -333,8 +351,9 @@ UNIT_TEST(no_bytes_can_be_read_from_nothing)
 }
 
 /* Both sides of every border between sizes: 2^(7k) - 1 takes k bytes, 2^(7k) one more. */
-UNIT_TEST(varints_at_every_border_have_their_size_and_come_back)
+static void varints_at_every_border_have_their_size_and_come_back(void **state)
 {
+    (void)state;
     for (size_t size = 1; size <= 10; size++) {
         const uint64_t least = size == 1 ? 0 : UINT64_C(1) << 7 * (size - 1);
         const uint64_t greatest = size == 10 ? UINT64_MAX : (UINT64_C(1) << 7 * size) - 1;
@@ -354,8 +373,9 @@ UNIT_TEST(varints_at_every_border_have_their_size_and_come_back)
     }
 }
 
-UNIT_TEST(varint_bytes_are_those_of_protobuf)
+static void varint_bytes_are_those_of_protobuf(void **state)
 {
+    (void)state;
     uint8_t data[16];
     struct byte_writer writer;
     byte_writer_init(&writer, data, sizeof(data));
@@ -365,8 +385,9 @@ UNIT_TEST(varint_bytes_are_those_of_protobuf)
                        BYTES_LITERAL("\x96\x01\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"));
 }
 
-UNIT_TEST(a_varint_cut_short_fails_at_every_length)
+static void a_varint_cut_short_fails_at_every_length(void **state)
 {
+    (void)state;
     const struct bytes longest = BYTES_LITERAL("\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01");
     for (size_t size = 0; size < longest.size; size++) {
         struct byte_reader reader;
@@ -386,15 +407,17 @@ static void assert_varint_fails(struct bytes encoded)
     assert_int_equal(byte_reader_u8(&reader), 0);
 }
 
-UNIT_TEST(a_varint_of_more_than_64_bits_fails)
+static void a_varint_of_more_than_64_bits_fails(void **state)
 {
+    (void)state;
     assert_varint_fails(BYTES_LITERAL("\xff\xff\xff\xff\xff\xff\xff\xff\xff\x02"));
     assert_varint_fails(BYTES_LITERAL("\x80\x80\x80\x80\x80\x80\x80\x80\x80\x80\x01"));
     assert_varint_fails(BYTES_LITERAL("\xff\xff\xff\xff\xff\xff\xff\xff\xff\x81\x00"));
 }
 
-UNIT_TEST(a_varint_longer_than_needed_is_read)
+static void a_varint_longer_than_needed_is_read(void **state)
 {
+    (void)state;
     struct byte_reader reader;
     byte_reader_init(&reader, BYTES_LITERAL("\x81\x80\x80\x80\x80\x80\x80\x80\x80\x00"));
     assert_true(byte_reader_varint(&reader) == 1);
@@ -402,8 +425,9 @@ UNIT_TEST(a_varint_longer_than_needed_is_read)
     assert_int_equal(byte_reader_left(&reader), 0);
 }
 
-UNIT_TEST(random_integers_come_back_in_either_byte_order)
+static void random_integers_come_back_in_either_byte_order(void **state)
 {
+    (void)state;
     for (uint64_t i = 0; i < 1000; i++) {
         const uint64_t value = digest_mix(i) >> (i % 64);
         uint8_t data[34];
@@ -425,8 +449,9 @@ UNIT_TEST(random_integers_come_back_in_either_byte_order)
     }
 }
 
-UNIT_TEST(words_are_taken_one_by_one)
+static void words_are_taken_one_by_one(void **state)
 {
+    (void)state;
     struct bytes rest = BYTES_LITERAL("  one two  ");
     assert_bytes_equal(bytes_next_word(&rest), BYTES_LITERAL("one"));
     assert_bytes_equal(bytes_next_word(&rest), BYTES_LITERAL("two"));
@@ -434,3 +459,30 @@ UNIT_TEST(words_are_taken_one_by_one)
     assert_int_equal(rest.size, 0);
     assert_int_equal(bytes_next_word(&rest).size, 0);
 }
+
+TEST_MAIN(bytes,
+          TEST(equality_needs_the_same_size_and_bytes),
+          TEST(comparison_is_unsigned_and_shorter_first),
+          TEST(hex_is_lowercase_with_two_digits_per_byte),
+          TEST(utf8_is_exactly_the_shortest_form_of_every_scalar_value),
+          TEST(utf8_agrees_with_a_naive_decoder_on_all_short_texts),
+          TEST(utf8_cut_short_is_refused_at_every_byte),
+          TEST(the_writer_writes_each_kind_in_its_byte_order),
+          TEST(the_writer_never_writes_past_any_capacity),
+          TEST(a_writer_without_memory_measures),
+          TEST(nothing_fits_into_no_capacity),
+          TEST(after_an_overflow_smaller_writes_do_not_slip_in),
+          TEST(a_size_that_wraps_is_a_check),
+          TEST(decimals_have_no_leading_zeros),
+          TEST(the_reader_reads_what_the_writer_wrote),
+          TEST(the_reader_fails_at_every_truncation_and_stays_failed),
+          TEST(a_failed_reader_does_not_read_what_would_fit),
+          TEST(a_size_near_the_maximum_fails_and_does_not_wrap),
+          TEST(no_bytes_can_be_read_from_nothing),
+          TEST(varints_at_every_border_have_their_size_and_come_back),
+          TEST(varint_bytes_are_those_of_protobuf),
+          TEST(a_varint_cut_short_fails_at_every_length),
+          TEST(a_varint_of_more_than_64_bits_fails),
+          TEST(a_varint_longer_than_needed_is_read),
+          TEST(random_integers_come_back_in_either_byte_order),
+          TEST(words_are_taken_one_by_one))

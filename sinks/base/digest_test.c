@@ -15,8 +15,9 @@ static void fill_sanity_buffer(uint8_t *data, size_t size)
 }
 
 /* The published vectors of XXH3-64, seed 0: each length takes another path of the algorithm. */
-UNIT_TEST(xxh3_gives_the_published_values)
+static void xxh3_gives_the_published_values(void **state)
 {
+    (void)state;
     static const struct {
         size_t size;
         uint64_t digest;
@@ -42,14 +43,16 @@ UNIT_TEST(xxh3_gives_the_published_values)
     }
 }
 
-UNIT_TEST(no_bytes_without_a_pointer_digest_like_an_empty_text)
+static void no_bytes_without_a_pointer_digest_like_an_empty_text(void **state)
 {
+    (void)state;
     assert_true(digest_bytes((struct bytes){0}) == digest_bytes(BYTES_LITERAL("")));
 }
 
 /* The digest must not depend on where the bytes lie. */
-UNIT_TEST(the_digest_does_not_depend_on_alignment)
+static void the_digest_does_not_depend_on_alignment(void **state)
 {
+    (void)state;
     uint8_t data[300];
     for (size_t shift = 0; shift < 33; shift++) {
         fill_sanity_buffer(data + shift, 195);
@@ -58,13 +61,15 @@ UNIT_TEST(the_digest_does_not_depend_on_alignment)
     }
 }
 
-UNIT_TEST(the_checksum_is_the_low_half_of_the_digest)
+static void the_checksum_is_the_low_half_of_the_digest(void **state)
 {
+    (void)state;
     assert_int_equal(digest_checksum((struct bytes){0}), 0x38d394c2);
 }
 
-UNIT_TEST(every_single_bit_changes_the_checksum)
+static void every_single_bit_changes_the_checksum(void **state)
 {
+    (void)state;
     uint8_t data[64];
     fill_sanity_buffer(data, sizeof(data));
     const struct bytes frame = {data, sizeof(data)};
@@ -105,8 +110,9 @@ static uint64_t unfold(uint64_t folded, uint64_t other)
 }
 
 /* Compute the inverse: what can be undone is a bijection. */
-UNIT_TEST(fold_can_be_undone_in_each_argument)
+static void fold_can_be_undone_in_each_argument(void **state)
 {
+    (void)state;
     for (uint64_t i = 0; i < 10000; i++) {
         const uint64_t digest = digest_mix(i);
         const uint64_t value = i % 3 == 0 ? i : digest_mix(~i);
@@ -116,8 +122,9 @@ UNIT_TEST(fold_can_be_undone_in_each_argument)
     }
 }
 
-UNIT_TEST(fold_counts_leading_zeros)
+static void fold_counts_leading_zeros(void **state)
 {
+    (void)state;
     uint64_t digest = 0;
     for (int i = 0; i < 1000; i++) {
         const uint64_t longer = digest_fold(digest, 0);
@@ -127,14 +134,16 @@ UNIT_TEST(fold_counts_leading_zeros)
     }
 }
 
-UNIT_TEST(fold_depends_on_order)
+static void fold_depends_on_order(void **state)
 {
+    (void)state;
     assert_true(digest_fold(digest_fold(0, 1), 2) != digest_fold(digest_fold(0, 2), 1));
 }
 
 /* A golden value: traces of different builds must agree on it. */
-UNIT_TEST(fold_and_mix_give_the_same_on_every_build)
+static void fold_and_mix_give_the_same_on_every_build(void **state)
 {
+    (void)state;
     uint64_t digest = 0;
     for (uint64_t i = 0; i < 100; i++) {
         digest = digest_fold(digest, digest_mix(i));
@@ -143,7 +152,20 @@ UNIT_TEST(fold_and_mix_give_the_same_on_every_build)
 }
 
 /* The first output of SplitMix64 from seed 0. */
-UNIT_TEST(mix_is_the_finaliser_of_splitmix64)
+static void mix_is_the_finaliser_of_splitmix64(void **state)
 {
+    (void)state;
     assert_true(digest_mix(UINT64_C(0x9e3779b97f4a7c15)) == UINT64_C(0xe220a8397b1dcdaf));
 }
+
+TEST_MAIN(digest,
+          TEST(xxh3_gives_the_published_values),
+          TEST(no_bytes_without_a_pointer_digest_like_an_empty_text),
+          TEST(the_digest_does_not_depend_on_alignment),
+          TEST(the_checksum_is_the_low_half_of_the_digest),
+          TEST(every_single_bit_changes_the_checksum),
+          TEST(fold_can_be_undone_in_each_argument),
+          TEST(fold_counts_leading_zeros),
+          TEST(fold_depends_on_order),
+          TEST(fold_and_mix_give_the_same_on_every_build),
+          TEST(mix_is_the_finaliser_of_splitmix64))

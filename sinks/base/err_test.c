@@ -7,8 +7,9 @@
 #include <string.h>
 
 /* Every code from ERR_OK to the last one, over the enum's range. */
-UNIT_TEST(every_code_has_its_own_name)
+static void every_code_has_its_own_name(void **state)
 {
+    (void)state;
     for (int a = ERR_OK; a <= ERR_SYSTEM; a++) {
         assert_true(strlen(err_name((enum err)a)) > 0);
         for (int b = ERR_OK; b < a; b++) {
@@ -17,16 +18,23 @@ UNIT_TEST(every_code_has_its_own_name)
     }
 }
 
-UNIT_TEST(names_are_those_of_the_constants)
+static void names_are_those_of_the_constants(void **state)
 {
+    (void)state;
     assert_string_equal(err_name(ERR_OK), "ok");
     assert_string_equal(err_name(ERR_TRUNCATED), "truncated");
     assert_string_equal(err_name(ERR_NOT_FOUND), "not_found");
     assert_string_equal(err_name(ERR_SYSTEM), "system");
 }
 
-UNIT_TEST(a_code_outside_the_enum_is_a_check)
+static void a_code_outside_the_enum_is_a_check(void **state)
 {
+    (void)state;
     const unsigned outside = (unsigned)ERR_SYSTEM + 1;
     expect_check_failure((void)err_name((enum err)outside));
 }
+
+TEST_MAIN(err,
+          TEST(every_code_has_its_own_name),
+          TEST(names_are_those_of_the_constants),
+          TEST(a_code_outside_the_enum_is_a_check))

@@ -4,8 +4,9 @@
 
 #include "sinks/base/test.h"
 
-UNIT_TEST(text_is_appended_and_measured)
+static void text_is_appended_and_measured(void **state)
 {
+    (void)state;
     uint8_t buffer[16];
     const struct bytes name = {(const uint8_t *)"tables", 5};
     const struct bytes empty = {0};
@@ -20,8 +21,9 @@ UNIT_TEST(text_is_appended_and_measured)
     assert_int_equal(writer.size, 4);
 }
 
-UNIT_TEST(cut_text_is_marked_and_stays_utf8)
+static void cut_text_is_marked_and_stays_utf8(void **state)
 {
+    (void)state;
     const char *text = "a\xe2\x82\xac\xf0\x9f\x98\x80\xc3\xa9z";
     uint8_t buffer[16];
     for (size_t capacity = 1; capacity <= strlen(text); capacity++) {
@@ -32,3 +34,5 @@ UNIT_TEST(cut_text_is_marked_and_stays_utf8)
     }
     assert_bytes_equal(format_into(buffer, strlen(text) + 1, "%s", text), bytes_of_text(text));
 }
+
+TEST_MAIN(format, TEST(text_is_appended_and_measured), TEST(cut_text_is_marked_and_stays_utf8))

@@ -50,8 +50,9 @@ static void assert_same(const struct list *list, struct item *items, const struc
     assert_ptr_equal(last, model->count == 0 ? NULL : &items[model->order[model->count - 1]].link);
 }
 
-UNIT_TEST(an_empty_list_has_no_first_last_or_front)
+static void an_empty_list_has_no_first_last_or_front(void **state)
 {
+    (void)state;
     struct list list;
     list_init(&list);
     assert_true(list_is_empty(&list));
@@ -60,8 +61,9 @@ UNIT_TEST(an_empty_list_has_no_first_last_or_front)
     assert_null(list_pop_front(&list));
 }
 
-UNIT_TEST(the_item_is_found_from_its_link)
+static void the_item_is_found_from_its_link(void **state)
 {
+    (void)state;
     struct item item = {.payload = 7};
     struct list list;
     list_init(&list);
@@ -69,8 +71,9 @@ UNIT_TEST(the_item_is_found_from_its_link)
     assert_ptr_equal(LIST_ITEM(list_first(&list), struct item, link), &item);
 }
 
-UNIT_TEST(pop_takes_from_the_front_in_push_order)
+static void pop_takes_from_the_front_in_push_order(void **state)
 {
+    (void)state;
     struct item items[3] = {0};
     struct list list;
     list_init(&list);
@@ -111,8 +114,9 @@ static void step(struct list *list, struct item *items, struct model *model, uin
     }
 }
 
-UNIT_TEST(random_operations_agree_with_an_array)
+static void random_operations_agree_with_an_array(void **state)
 {
+    (void)state;
     struct item items[ITEM_COUNT] = {0};
     struct model model = {0};
     struct list list;
@@ -123,8 +127,9 @@ UNIT_TEST(random_operations_agree_with_an_array)
     }
 }
 
-UNIT_TEST(removing_twice_is_a_check)
+static void removing_twice_is_a_check(void **state)
 {
+    (void)state;
     struct item items[2] = {0};
     struct list list;
     list_init(&list);
@@ -135,8 +140,9 @@ UNIT_TEST(removing_twice_is_a_check)
     assert_int_equal(list.count, 1);
 }
 
-UNIT_TEST(removing_the_sentinel_is_a_check)
+static void removing_the_sentinel_is_a_check(void **state)
 {
+    (void)state;
     struct item item = {0};
     struct list list;
     list_init(&list);
@@ -144,8 +150,9 @@ UNIT_TEST(removing_the_sentinel_is_a_check)
     expect_check_failure(list_remove(&list, &list.head));
 }
 
-UNIT_TEST(stepping_from_a_removed_link_is_a_check)
+static void stepping_from_a_removed_link_is_a_check(void **state)
 {
+    (void)state;
     struct item item = {0};
     struct list list;
     list_init(&list);
@@ -153,3 +160,12 @@ UNIT_TEST(stepping_from_a_removed_link_is_a_check)
     list_remove(&list, &item.link);
     expect_check_failure((void)list_next(&list, &item.link));
 }
+
+TEST_MAIN(list,
+          TEST(an_empty_list_has_no_first_last_or_front),
+          TEST(the_item_is_found_from_its_link),
+          TEST(pop_takes_from_the_front_in_push_order),
+          TEST(random_operations_agree_with_an_array),
+          TEST(removing_twice_is_a_check),
+          TEST(removing_the_sentinel_is_a_check),
+          TEST(stepping_from_a_removed_link_is_a_check))

@@ -69,8 +69,9 @@ static bool drop(struct map *map, uint64_t number)
     return map_remove(map, (struct bytes){key.data, key.size});
 }
 
-UNIT_TEST(an_empty_map_finds_nothing_and_holds_no_memory)
+static void an_empty_map_finds_nothing_and_holds_no_memory(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f);
     uint64_t value = 7;
@@ -84,8 +85,9 @@ UNIT_TEST(an_empty_map_finds_nothing_and_holds_no_memory)
     teardown(&f);
 }
 
-UNIT_TEST(the_empty_key_is_a_key)
+static void the_empty_key_is_a_key(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f);
     uint64_t value = 0;
@@ -97,8 +99,9 @@ UNIT_TEST(the_empty_key_is_a_key)
     teardown(&f);
 }
 
-UNIT_TEST(keys_may_hold_any_byte_and_share_prefixes)
+static void keys_may_hold_any_byte_and_share_prefixes(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f);
     static const uint8_t zeros[64];
@@ -113,8 +116,9 @@ UNIT_TEST(keys_may_hold_any_byte_and_share_prefixes)
     teardown(&f);
 }
 
-UNIT_TEST(keys_are_copied)
+static void keys_are_copied(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f);
     uint8_t data[3] = {1, 2, 3};
@@ -127,8 +131,9 @@ UNIT_TEST(keys_are_copied)
 }
 
 /* Read the order back through every growth and compare with the numbers as they were set. */
-UNIT_TEST(iteration_is_in_insertion_order_over_every_growth)
+static void iteration_is_in_insertion_order_over_every_growth(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f);
     for (uint64_t count = 1; count <= 600; count++) {
@@ -147,8 +152,9 @@ UNIT_TEST(iteration_is_in_insertion_order_over_every_growth)
     teardown(&f);
 }
 
-UNIT_TEST(a_replaced_key_keeps_its_place_and_a_returning_one_goes_to_the_end)
+static void a_replaced_key_keeps_its_place_and_a_returning_one_goes_to_the_end(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f);
     static const uint64_t expected[] = {2, 30, 4, 1};
@@ -169,8 +175,9 @@ UNIT_TEST(a_replaced_key_keeps_its_place_and_a_returning_one_goes_to_the_end)
     teardown(&f);
 }
 
-UNIT_TEST(removing_while_iterating_visits_every_key_once)
+static void removing_while_iterating_visits_every_key_once(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f);
     for (uint64_t number = 0; number < 100; number++) {
@@ -191,8 +198,9 @@ UNIT_TEST(removing_while_iterating_visits_every_key_once)
 }
 
 /* Among 2^18 keys about eight pairs agree in all 32 bits of the hash; losing one would show. */
-UNIT_TEST(keys_with_equal_hashes_are_told_apart)
+static void keys_with_equal_hashes_are_told_apart(void **state)
 {
+    (void)state;
     const uint64_t count = UINT64_C(1) << 18;
     struct fixture f;
     setup(&f);
@@ -209,8 +217,9 @@ UNIT_TEST(keys_with_equal_hashes_are_told_apart)
 }
 
 /* A sliding window of keys for a long time: tombstones must not make the tables grow. */
-UNIT_TEST(a_sliding_window_stays_small)
+static void a_sliding_window_stays_small(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f);
     size_t live_max = 0;
@@ -289,8 +298,9 @@ static void assert_same(const struct map *map, const struct model *model)
 }
 
 /* Phases that mostly set and phases that mostly remove, so that it fills, empties and compacts. */
-UNIT_TEST(random_operations_agree_with_a_naive_list)
+static void random_operations_agree_with_a_naive_list(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f);
     struct model model = {0};
@@ -303,8 +313,9 @@ UNIT_TEST(random_operations_agree_with_a_naive_list)
 
 /* Fail each allocation in turn: that set must report the limit, leave the map as it was, and work
  * when tried again. */
-UNIT_TEST(a_failed_allocation_changes_nothing)
+static void a_failed_allocation_changes_nothing(void **state)
 {
+    (void)state;
     uint64_t fail_at = 1;
     for (bool failed = true; failed; fail_at++) {
         struct fixture f;
@@ -327,8 +338,9 @@ UNIT_TEST(a_failed_allocation_changes_nothing)
     assert_true(fail_at > MODEL_SIZE);
 }
 
-UNIT_TEST(replacing_and_removing_take_no_memory)
+static void replacing_and_removing_take_no_memory(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f);
     assert_int_equal(set(&f.map, 1, 1), ERR_OK);
@@ -340,8 +352,9 @@ UNIT_TEST(replacing_and_removing_take_no_memory)
     teardown(&f);
 }
 
-UNIT_TEST(after_fini_the_map_is_empty_and_usable)
+static void after_fini_the_map_is_empty_and_usable(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f);
     uint64_t value = 0;
@@ -353,3 +366,18 @@ UNIT_TEST(after_fini_the_map_is_empty_and_usable)
     assert_int_equal(f.map.count, 1);
     teardown(&f);
 }
+
+TEST_MAIN(map,
+          TEST(an_empty_map_finds_nothing_and_holds_no_memory),
+          TEST(the_empty_key_is_a_key),
+          TEST(keys_may_hold_any_byte_and_share_prefixes),
+          TEST(keys_are_copied),
+          TEST(iteration_is_in_insertion_order_over_every_growth),
+          TEST(a_replaced_key_keeps_its_place_and_a_returning_one_goes_to_the_end),
+          TEST(removing_while_iterating_visits_every_key_once),
+          TEST(keys_with_equal_hashes_are_told_apart),
+          TEST(a_sliding_window_stays_small),
+          TEST(random_operations_agree_with_a_naive_list),
+          TEST(a_failed_allocation_changes_nothing),
+          TEST(replacing_and_removing_take_no_memory),
+          TEST(after_fini_the_map_is_empty_and_usable))

@@ -28,8 +28,9 @@ static void teardown(struct fixture *fixture)
     assert_int_equal(fixture->memory.live, 0);
 }
 
-UNIT_TEST(an_empty_pool_holds_no_memory)
+static void an_empty_pool_holds_no_memory(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f, 8, 100);
     assert_int_equal(f.memory.calls, 0);
@@ -38,8 +39,9 @@ UNIT_TEST(an_empty_pool_holds_no_memory)
 }
 
 /* For slot sizes around the alignment, over the borders of all chunk sizes. */
-UNIT_TEST(slots_are_aligned_and_keep_what_is_written)
+static void slots_are_aligned_and_keep_what_is_written(void **state)
 {
+    (void)state;
     for (size_t size = 1; size <= 33; size++) {
         struct fixture f;
         setup(&f, size, 1100);
@@ -60,8 +62,9 @@ UNIT_TEST(slots_are_aligned_and_keep_what_is_written)
     }
 }
 
-UNIT_TEST(handles_number_the_slots_from_one)
+static void handles_number_the_slots_from_one(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f, 8, MANY);
     for (uint32_t i = 0; i < MANY; i++) {
@@ -70,8 +73,9 @@ UNIT_TEST(handles_number_the_slots_from_one)
     teardown(&f);
 }
 
-UNIT_TEST(slots_never_move_as_the_pool_grows)
+static void slots_never_move_as_the_pool_grows(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f, 8, MANY);
     const pool_handle first = pool_take(&f.pool);
@@ -83,8 +87,9 @@ UNIT_TEST(slots_never_move_as_the_pool_grows)
     teardown(&f);
 }
 
-UNIT_TEST(a_taken_slot_is_zero_even_when_reused)
+static void a_taken_slot_is_zero_even_when_reused(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f, 24, 10);
     static const uint8_t zeros[24];
@@ -98,8 +103,9 @@ UNIT_TEST(a_taken_slot_is_zero_even_when_reused)
     teardown(&f);
 }
 
-UNIT_TEST(a_freed_slot_is_reused_last_in_first_out)
+static void a_freed_slot_is_reused_last_in_first_out(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f, 8, 10);
     const pool_handle a = pool_take(&f.pool);
@@ -112,8 +118,9 @@ UNIT_TEST(a_freed_slot_is_reused_last_in_first_out)
 }
 
 /* Every limit around the borders of the chunks gives exactly that many slots. */
-UNIT_TEST(the_limit_of_count_is_exact)
+static void the_limit_of_count_is_exact(void **state)
 {
+    (void)state;
     static const uint32_t limits[] = {0, 1, 15, 16, 17, 47, 48, 49, 1008, 2031, 2032, 2033, 4000};
     for (size_t i = 0; i < ARRAY_COUNT(limits); i++) {
         struct fixture f;
@@ -135,8 +142,9 @@ UNIT_TEST(the_limit_of_count_is_exact)
 }
 
 /* 17 slots with their headers: the second chunk is cut from 32 slots to the one allowed. */
-UNIT_TEST(memory_is_not_taken_for_slots_past_the_limit)
+static void memory_is_not_taken_for_slots_past_the_limit(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f, 1024, 17);
     while (pool_take(&f.pool) != POOL_NONE) {
@@ -146,8 +154,9 @@ UNIT_TEST(memory_is_not_taken_for_slots_past_the_limit)
 }
 
 /* Fail each allocation in turn: the pool must stay as it was and go on at the next try. */
-UNIT_TEST(a_failed_allocation_changes_nothing)
+static void a_failed_allocation_changes_nothing(void **state)
 {
+    (void)state;
     for (uint64_t fail_at = 1; fail_at <= 14; fail_at++) {
         struct fixture f;
         setup(&f, 8, MANY);
@@ -165,8 +174,9 @@ UNIT_TEST(a_failed_allocation_changes_nothing)
     }
 }
 
-UNIT_TEST(a_given_handle_is_no_longer_live)
+static void a_given_handle_is_no_longer_live(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f, 8, 10);
     const pool_handle stale = pool_take(&f.pool);
@@ -180,8 +190,9 @@ UNIT_TEST(a_given_handle_is_no_longer_live)
     teardown(&f);
 }
 
-UNIT_TEST(a_handle_never_made_is_not_live)
+static void a_handle_never_made_is_not_live(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f, 8, 10);
     const pool_handle handle = pool_take(&f.pool);
@@ -194,8 +205,9 @@ UNIT_TEST(a_handle_never_made_is_not_live)
     teardown(&f);
 }
 
-UNIT_TEST(using_a_stale_handle_is_a_check)
+static void using_a_stale_handle_is_a_check(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f, 8, 10);
     const pool_handle stale = pool_take(&f.pool);
@@ -210,8 +222,9 @@ UNIT_TEST(using_a_stale_handle_is_a_check)
     teardown(&f);
 }
 
-UNIT_TEST(after_fini_the_pool_is_empty_and_usable)
+static void after_fini_the_pool_is_empty_and_usable(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f, 8, 100);
     const pool_handle handle = pool_take(&f.pool);
@@ -222,8 +235,9 @@ UNIT_TEST(after_fini_the_pool_is_empty_and_usable)
     teardown(&f);
 }
 
-UNIT_TEST(an_impossible_pool_is_a_check)
+static void an_impossible_pool_is_a_check(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f, 8, POOL_SLOT_COUNT_MAX);
     struct pool pool;
@@ -259,8 +273,9 @@ static void step(struct pool *pool, struct model *model, uint64_t random)
     }
 }
 
-UNIT_TEST(random_operations_agree_with_an_array)
+static void random_operations_agree_with_an_array(void **state)
 {
+    (void)state;
     struct fixture f;
     setup(&f, sizeof(uint64_t), MODEL_SIZE);
     struct model model = {0};
@@ -276,3 +291,20 @@ UNIT_TEST(random_operations_agree_with_an_array)
     }
     teardown(&f);
 }
+
+TEST_MAIN(pool,
+          TEST(an_empty_pool_holds_no_memory),
+          TEST(slots_are_aligned_and_keep_what_is_written),
+          TEST(handles_number_the_slots_from_one),
+          TEST(slots_never_move_as_the_pool_grows),
+          TEST(a_taken_slot_is_zero_even_when_reused),
+          TEST(a_freed_slot_is_reused_last_in_first_out),
+          TEST(the_limit_of_count_is_exact),
+          TEST(memory_is_not_taken_for_slots_past_the_limit),
+          TEST(a_failed_allocation_changes_nothing),
+          TEST(a_given_handle_is_no_longer_live),
+          TEST(a_handle_never_made_is_not_live),
+          TEST(using_a_stale_handle_is_a_check),
+          TEST(after_fini_the_pool_is_empty_and_usable),
+          TEST(an_impossible_pool_is_a_check),
+          TEST(random_operations_agree_with_an_array))

@@ -2,25 +2,6 @@
 
 #include <stdlib.h>
 
-#define TEST_MAX 256
-
-/* Constructors fill this before main starts, so no caller could own it. */
-static struct CMUnitTest tests[TEST_MAX];
-static size_t test_count;
-
-void test_add(struct CMUnitTest test)
-{
-    CHECK(test_count < TEST_MAX);
-    tests[test_count++] = test;
-}
-
-/* Weak, because the driver of the comparisons in tools/interop links testkits and has its own. */
-[[gnu::weak]] int main(int, char **arguments)
-{
-    CHECK(test_count > 0);
-    return _cmocka_run_group_tests(arguments[0], tests, test_count, NULL, NULL);
-}
-
 void check_failed(const char *file, int line, const char *what)
 {
     /* Leaves by longjmp, either to the expectation or by failing the test. */

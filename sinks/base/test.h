@@ -1,7 +1,7 @@
 /* The test wrapper: cmocka, and a check_failed that a test can expect.
  *
- * A test file lists what it links in comment lines "link: sinks/base/bytes", and defines each
- * test as UNIT_TEST(name_of_the_claim) followed by its body. Expect a failing CHECK with
+ * A test file lists what it links in comment lines "link: sinks/base/bytes" and ends with
+ * TEST_MAIN(suite, TEST(name_of_the_claim), ...). Expect a failing CHECK with
  * expect_check_failure(expression). A test that fails leaves by longjmp: own memory by an arena.
  */
 #ifndef SINKS_BASE_TEST_H
@@ -20,33 +20,13 @@
 #include "sinks/base/bytes.h"
 #include "sinks/base/check.h"
 
-/* Add a test to those that the wrapper's main runs. */
-void test_add(struct CMUnitTest test);
-
-/* The head of a test's function, in which `state` is cmocka's. The test adds itself before main
- * starts, so it cannot be left out. The further arguments are the rest of its struct CMUnitTest. */
-#define TEST_DEFINE(function, ...)                                                                 \
-    static void function(void **state);                                                            \
-    [[gnu::constructor]] static void add_##function(void)                                          \
-    {                                                                                              \
-        test_add((struct CMUnitTest){.name = #function, __VA_ARGS__});                             \
-    }                                                                                              \
-    static void function([[maybe_unused]] void **state)
-
-#define UNIT_TEST(function) TEST_DEFINE(function, .test_func = function)
-
-#define UNIT_TEST_WITH(function, set_up, tear_down)                                                \
-    TEST_DEFINE(function, .test_func = function, .setup_func = set_up, .teardown_func = tear_down)
-
-/* Adds ordinary functions as tests: TEST_MAIN(suite, TEST(function), ...). */
 #define TEST(function) cmocka_unit_test(function)
+
 #define TEST_MAIN(suite, ...)                                                                      \
-    [[gnu::constructor]] static void add_listed_tests(void)                                        \
+    int main(void)                                                                                 \
     {                                                                                              \
-        const struct CMUnitTest listed[] = {__VA_ARGS__};                                          \
-        for (size_t i = 0; i < ARRAY_COUNT(listed); i++) {                                         \
-            test_add(listed[i]);                                                                   \
-        }                                                                                          \
+        const struct CMUnitTest tests[] = {__VA_ARGS__};                                           \
+        return cmocka_run_group_tests_name(#suite, tests, NULL, NULL);                             \
     }
 
 /* Run an expression and require that it fails a CHECK. */

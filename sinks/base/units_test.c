@@ -19,8 +19,9 @@ static const nanos edges[] = {0,
                               TIME_NEVER - 1,
                               TIME_NEVER};
 
-UNIT_TEST(unit_macros_are_exact)
+static void unit_macros_are_exact(void **state)
 {
+    (void)state;
     assert_int_equal(US(7), 7000);
     assert_int_equal(MS(7), 7000000);
     assert_int_equal(SECONDS(7), UINT64_C(7000000000));
@@ -30,8 +31,9 @@ UNIT_TEST(unit_macros_are_exact)
 }
 
 /* Compare with the sum's own carry: it wrapped exactly when it is less than an operand. */
-UNIT_TEST(add_saturates_exactly_when_the_sum_wraps)
+static void add_saturates_exactly_when_the_sum_wraps(void **state)
 {
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(edges); i++) {
         for (size_t j = 0; j < ARRAY_COUNT(edges); j++) {
             const nanos sum = edges[i] + edges[j];
@@ -40,8 +42,9 @@ UNIT_TEST(add_saturates_exactly_when_the_sum_wraps)
     }
 }
 
-UNIT_TEST(sub_saturates_at_zero)
+static void sub_saturates_at_zero(void **state)
 {
+    (void)state;
     assert_true(nanos_sub(5, 3) == 2);
     assert_true(nanos_sub(5, 5) == 0);
     assert_true(nanos_sub(5, 6) == 0);
@@ -49,15 +52,17 @@ UNIT_TEST(sub_saturates_at_zero)
     assert_true(nanos_sub(TIME_NEVER - 1, TIME_NEVER) == 0);
 }
 
-UNIT_TEST(never_minus_anything_stays_never)
+static void never_minus_anything_stays_never(void **state)
 {
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(edges); i++) {
         assert_true(nanos_sub(TIME_NEVER, edges[i]) == TIME_NEVER);
     }
 }
 
-UNIT_TEST(mul_saturates_at_the_first_product_that_does_not_fit)
+static void mul_saturates_at_the_first_product_that_does_not_fit(void **state)
 {
+    (void)state;
     assert_true(nanos_mul(0, UINT64_MAX) == 0);
     assert_true(nanos_mul(TIME_NEVER, 0) == 0);
     assert_true(nanos_mul(TIME_NEVER, 1) == TIME_NEVER);
@@ -97,8 +102,9 @@ static nanos scale_bit_by_bit(nanos a, struct ratio ratio)
     return quotient;
 }
 
-UNIT_TEST(scale_agrees_with_long_division_at_the_edges)
+static void scale_agrees_with_long_division_at_the_edges(void **state)
 {
+    (void)state;
     static const uint32_t parts[] = {1, 2, 3, 7, 65535, 65536, UINT32_MAX - 1, UINT32_MAX};
     for (size_t i = 0; i + 1 < ARRAY_COUNT(edges); i++) {
         for (size_t j = 0; j < ARRAY_COUNT(parts) * ARRAY_COUNT(parts); j++) {
@@ -109,8 +115,9 @@ UNIT_TEST(scale_agrees_with_long_division_at_the_edges)
     }
 }
 
-UNIT_TEST(scale_agrees_with_long_division_on_random_values)
+static void scale_agrees_with_long_division_on_random_values(void **state)
 {
+    (void)state;
     for (uint64_t i = 0; i < 20000; i++) {
         const nanos a = digest_mix(3 * i) >> (i % 64);
         const uint64_t parts = digest_mix(3 * i + 1);
@@ -122,34 +129,39 @@ UNIT_TEST(scale_agrees_with_long_division_on_random_values)
     }
 }
 
-UNIT_TEST(scale_by_an_equal_ratio_changes_nothing)
+static void scale_by_an_equal_ratio_changes_nothing(void **state)
 {
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(edges); i++) {
         assert_true(nanos_scale(edges[i], (struct ratio){UINT32_MAX, UINT32_MAX}) == edges[i]);
     }
 }
 
-UNIT_TEST(scale_rounds_down)
+static void scale_rounds_down(void **state)
 {
+    (void)state;
     assert_true(nanos_scale(10, (struct ratio){2, 3}) == 6);
     assert_true(nanos_scale(1, (struct ratio){UINT32_MAX - 1, UINT32_MAX}) == 0);
     assert_true(nanos_scale(TIME_NEVER - 1, (struct ratio){1, 2}) == TIME_NEVER / 2);
 }
 
-UNIT_TEST(never_stays_never_unless_scaled_by_zero)
+static void never_stays_never_unless_scaled_by_zero(void **state)
 {
+    (void)state;
     assert_true(nanos_scale(TIME_NEVER, (struct ratio){1, UINT32_MAX}) == TIME_NEVER);
     assert_true(nanos_scale(TIME_NEVER, (struct ratio){0, 1}) == 0);
 }
 
-UNIT_TEST(scale_by_a_zero_denominator_is_a_check)
+static void scale_by_a_zero_denominator_is_a_check(void **state)
 {
+    (void)state;
     expect_check_failure((void)nanos_scale(1, (struct ratio){1, 0}));
 }
 
 /* Every power of two, one below and one above it. */
-UNIT_TEST(the_highest_bit_is_the_logarithm_rounded_down)
+static void the_highest_bit_is_the_logarithm_rounded_down(void **state)
 {
+    (void)state;
     for (uint32_t index = 1; index < 64; index++) {
         const uint64_t power = UINT64_C(1) << index;
         assert_int_equal(highest_bit(power - 1), index - 1);
@@ -160,16 +172,18 @@ UNIT_TEST(the_highest_bit_is_the_logarithm_rounded_down)
     expect_check_failure((void)highest_bit(0));
 }
 
-UNIT_TEST(narrowing_keeps_what_fits)
+static void narrowing_keeps_what_fits(void **state)
 {
+    (void)state;
     assert_int_equal(narrow_u32(UINT32_MAX), UINT32_MAX);
     assert_int_equal(narrow_u16(UINT16_MAX), UINT16_MAX);
     assert_int_equal(narrow_u8(UINT8_MAX), UINT8_MAX);
     assert_int_equal(narrow_u8(0), 0);
 }
 
-UNIT_TEST(narrowing_what_does_not_fit_is_a_check)
+static void narrowing_what_does_not_fit_is_a_check(void **state)
 {
+    (void)state;
     expect_check_failure((void)narrow_u32(UINT64_C(1) << 32));
     expect_check_failure((void)narrow_u32(UINT64_MAX));
     expect_check_failure((void)narrow_u16(UINT64_C(1) << 16));
@@ -177,3 +191,19 @@ UNIT_TEST(narrowing_what_does_not_fit_is_a_check)
     expect_check_failure((void)narrow_u8(UINT64_C(1) << 8));
     expect_check_failure((void)narrow_u8(UINT64_C(1) << 32));
 }
+
+TEST_MAIN(units,
+          TEST(unit_macros_are_exact),
+          TEST(add_saturates_exactly_when_the_sum_wraps),
+          TEST(sub_saturates_at_zero),
+          TEST(never_minus_anything_stays_never),
+          TEST(mul_saturates_at_the_first_product_that_does_not_fit),
+          TEST(scale_agrees_with_long_division_at_the_edges),
+          TEST(scale_agrees_with_long_division_on_random_values),
+          TEST(scale_by_an_equal_ratio_changes_nothing),
+          TEST(scale_rounds_down),
+          TEST(never_stays_never_unless_scaled_by_zero),
+          TEST(scale_by_a_zero_denominator_is_a_check),
+          TEST(the_highest_bit_is_the_logarithm_rounded_down),
+          TEST(narrowing_keeps_what_fits),
+          TEST(narrowing_what_does_not_fit_is_a_check))

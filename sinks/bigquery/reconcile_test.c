@@ -128,8 +128,9 @@ static void pass_race(struct rig *rig)
 }
 
 /* Goal: a table that has all columns is left alone. */
-UNIT_TEST(a_table_that_fits_is_left_alone)
+static void a_table_that_fits_is_left_alone(void **state)
 {
+    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     expect_call(&rig, &bigquery_get_table_method);
@@ -140,8 +141,9 @@ UNIT_TEST(a_table_that_fits_is_left_alone)
 }
 
 /* Goal: what is lacking is added on condition that the table is what was seen. */
-UNIT_TEST(what_is_lacking_is_added_for_the_etag)
+static void what_is_lacking_is_added_for_the_etag(void **state)
 {
+    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     expect_call(&rig, &bigquery_get_table_method);
@@ -157,7 +159,7 @@ UNIT_TEST(what_is_lacking_is_added_for_the_etag)
 }
 
 /* Goal: who loses a race looks again; five times. Method: each answer of a race. */
-UNIT_TEST(a_lost_race_is_looked_at_again)
+static void a_lost_race_is_looked_at_again(void **state)
 {
     static const struct {
         enum port_code code;
@@ -168,6 +170,7 @@ UNIT_TEST(a_lost_race_is_looked_at_again)
         {PORT_PERMISSION_DENIED, BIGQUERY_REASON_RATE_LIMIT_EXCEEDED},
         {PORT_NOT_FOUND, BIGQUERY_REASON_NONE},
     };
+    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     for (size_t i = 0; i < ARRAY_COUNT(races); i++) {
@@ -194,8 +197,9 @@ static void pass_backoff(struct rig *rig, uint32_t failures)
     pass_pause(rig, pause.min, pause.max);
 }
 
-UNIT_TEST(transient_errors_of_a_patch_use_the_retry_budget)
+static void transient_errors_of_a_patch_use_the_retry_budget(void **state)
 {
+    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     for (uint32_t failures = 0; failures < 3; failures++) {
@@ -212,8 +216,9 @@ UNIT_TEST(transient_errors_of_a_patch_use_the_retry_budget)
 }
 
 /* Goal: an answer that is lost is cleared up by the next look. */
-UNIT_TEST(a_lost_answer_is_cleared_up_by_a_look)
+static void a_lost_answer_is_cleared_up_by_a_look(void **state)
 {
+    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     expect_call(&rig, &bigquery_get_table_method);
@@ -228,8 +233,9 @@ UNIT_TEST(a_lost_answer_is_cleared_up_by_a_look)
 }
 
 /* Goal: a creation is tried again for what is transient and for a rate (ADR-0071), by the schedule. */
-UNIT_TEST(a_creation_is_tried_again)
+static void a_creation_is_tried_again(void **state)
 {
+    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_CREATE);
     expect_call(&rig, &bigquery_insert_table_method);
@@ -248,7 +254,7 @@ UNIT_TEST(a_creation_is_tried_again)
 }
 
 /* Goal: another who was first is as good; what no retry mends fails. Method: each code of a creation. */
-UNIT_TEST(a_creation_ends_by_its_code)
+static void a_creation_ends_by_its_code(void **state)
 {
     static const struct {
         enum port_code code;
@@ -260,6 +266,7 @@ UNIT_TEST(a_creation_ends_by_its_code)
         {PORT_PERMISSION_DENIED, BIGQUERY_REASON_QUOTA_EXCEEDED, RECONCILE_FAILED},
         {PORT_INVALID_ARGUMENT, BIGQUERY_REASON_NONE, RECONCILE_FAILED},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct rig rig;
         begin(&rig, RECONCILE_CREATE);
@@ -271,8 +278,9 @@ UNIT_TEST(a_creation_ends_by_its_code)
 }
 
 /* Goal: a table that is not there is created if that is allowed; who was first may have wanted other columns. */
-UNIT_TEST(a_missing_table_is_created_or_looked_at_again)
+static void a_missing_table_is_created_or_looked_at_again(void **state)
 {
+    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     expect_call(&rig, &bigquery_get_table_method);
@@ -301,8 +309,9 @@ UNIT_TEST(a_missing_table_is_created_or_looked_at_again)
 }
 
 /* Goal: what may not be changed fails and names its column. */
-UNIT_TEST(a_conflict_names_its_column)
+static void a_conflict_names_its_column(void **state)
 {
+    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     rig.options.rules.allow_new = false;
@@ -315,8 +324,9 @@ UNIT_TEST(a_conflict_names_its_column)
 }
 
 /* Goal: a look is repeated as a client repeats it, and fails for good otherwise. */
-UNIT_TEST(a_look_is_tried_again)
+static void a_look_is_tried_again(void **state)
 {
+    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     for (uint32_t i = 0; i < 2; i++) {
@@ -332,8 +342,9 @@ UNIT_TEST(a_look_is_tried_again)
 }
 
 /* Goal: a close cancels what is on its way, and the machine can begin anew. */
-UNIT_TEST(a_close_rests)
+static void a_close_rests(void **state)
 {
+    (void)state;
     struct rig rig;
     begin(&rig, RECONCILE_COLUMNS);
     expect_call(&rig, &bigquery_get_table_method);
@@ -349,3 +360,16 @@ UNIT_TEST(a_close_rests)
     assert_int_equal(step(&rig), RECONCILE_CREATED);
     end(&rig);
 }
+
+TEST_MAIN(reconcile,
+          TEST(a_table_that_fits_is_left_alone),
+          TEST(what_is_lacking_is_added_for_the_etag),
+          TEST(a_lost_race_is_looked_at_again),
+          TEST(transient_errors_of_a_patch_use_the_retry_budget),
+          TEST(a_lost_answer_is_cleared_up_by_a_look),
+          TEST(a_creation_is_tried_again),
+          TEST(a_creation_ends_by_its_code),
+          TEST(a_missing_table_is_created_or_looked_at_again),
+          TEST(a_conflict_names_its_column),
+          TEST(a_look_is_tried_again),
+          TEST(a_close_rests))

@@ -58,10 +58,11 @@ static struct bytes description_of(struct columns *columns, const char *text)
 /* --- reading ----------------------------------------------------------------------------------- */
 
 /* Goal: the n-th column is field n, of the wire type that its type has. */
-UNIT_TEST(the_nth_column_is_field_n)
+static void the_nth_column_is_field_n(void **state)
 {
     static const enum bigquery_proto_type types[] = {
         BIGQUERY_TYPE_STRING, BIGQUERY_TYPE_BYTES, BIGQUERY_TYPE_INT64, BIGQUERY_TYPE_STRING};
+    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct columns columns;
@@ -83,9 +84,10 @@ UNIT_TEST(the_nth_column_is_field_n)
 }
 
 /* Goal: what is no description changes nothing. Method: each way to be none, and no memory. */
-UNIT_TEST(what_is_no_description_changes_nothing)
+static void what_is_no_description_changes_nothing(void **state)
 {
     static const char *const texts[] = {"", "aSn aBn", "-Sn", "a?n", "aXn", "aSx"};
+    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct columns columns;
@@ -106,8 +108,9 @@ UNIT_TEST(what_is_no_description_changes_nothing)
 }
 
 /* Goal: a schema that is moved is whole, and what it replaces is given back. */
-UNIT_TEST(a_schema_that_is_moved_is_whole)
+static void a_schema_that_is_moved_is_whole(void **state)
 {
+    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct columns columns;
@@ -137,7 +140,7 @@ static void assert_columns(const struct bigquery_table_schema *schema, const cha
 }
 
 /* Goal: the rules of SchemaUnifier. Method: a table of pairs, under each permission. */
-UNIT_TEST(columns_are_united_by_the_rules)
+static void columns_are_united_by_the_rules(void **state)
 {
     static const struct {
         const char *there;
@@ -163,6 +166,7 @@ UNIT_TEST(columns_are_united_by_the_rules)
         {"aSr", "aSn bIr", {true, true}, BIGQUERY_UNION_CHANGED, "aSn bIn"},
         {"", "aSn", {true, false}, BIGQUERY_UNION_CHANGED, "aSn"},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct columns there;
         struct columns wanted;
@@ -182,8 +186,9 @@ UNIT_TEST(columns_are_united_by_the_rules)
 }
 
 /* Goal: uniting again changes nothing. */
-UNIT_TEST(what_is_united_is_so)
+static void what_is_united_is_so(void **state)
 {
+    (void)state;
     struct columns there;
     struct columns wanted;
     static struct bigquery_united first;
@@ -195,3 +200,10 @@ UNIT_TEST(what_is_united_is_so)
     assert_columns(&first.schema, "aSr dBr bSn cIp");
     assert_int_equal(bigquery_unite(&first.schema, more, rules, &second), BIGQUERY_UNION_UNCHANGED);
 }
+
+TEST_MAIN(schema,
+          TEST(the_nth_column_is_field_n),
+          TEST(what_is_no_description_changes_nothing),
+          TEST(a_schema_that_is_moved_is_whole),
+          TEST(columns_are_united_by_the_rules),
+          TEST(what_is_united_is_so))

@@ -30,8 +30,9 @@ static struct host *open_writer(struct fixture *fixture)
     return fixture_open(fixture, bigtable_bulk.writer);
 }
 
-UNIT_TEST(only_consecutive_rejections_fail_the_job)
+static void only_consecutive_rejections_fail_the_job(void **state)
 {
+    (void)state;
     const struct bigtable_entry_result rejected = {
         0, &(struct rpc_status){.code = PORT_INVALID_ARGUMENT}};
     struct fixture fixture;
@@ -46,8 +47,9 @@ UNIT_TEST(only_consecutive_rejections_fail_the_job)
     host_fini(host);
 }
 
-UNIT_TEST(an_index_outside_the_batch_fails_the_job)
+static void an_index_outside_the_batch_fails_the_job(void **state)
 {
+    (void)state;
     for (int64_t index = -1; index <= 1; index += 2) {
         struct fixture fixture;
         struct host *host = open_writer(&fixture);
@@ -67,8 +69,9 @@ static void assert_refused(const struct fixture *fixture, const char *part)
     assert_non_null(strstr((const char *)text, part));
 }
 
-UNIT_TEST(a_refusal_names_its_option)
+static void a_refusal_names_its_option(void **state)
 {
+    (void)state;
     struct fixture fixture;
     fixture_init(&fixture, &bigtable_bulk);
     fixture.options[BIGTABLE_WRITE_MODE].number = BIGTABLE_AGGREGATE;
@@ -83,3 +86,8 @@ UNIT_TEST(a_refusal_names_its_option)
     fixture.options[BULK_BATCH_ELEMENT_COUNT].number = 20000;
     assert_refused(&fixture, "batch_element_count");
 }
+
+TEST_MAIN(bigtable_bulk_writer,
+          TEST(only_consecutive_rejections_fail_the_job),
+          TEST(an_index_outside_the_batch_fails_the_job),
+          TEST(a_refusal_names_its_option))

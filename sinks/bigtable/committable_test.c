@@ -39,8 +39,9 @@ static struct bytes seal(uint8_t data[sizeof(STORED)])
     return (struct bytes){data, sizeof(STORED)};
 }
 
-UNIT_TEST(version_1_is_read_and_any_damage_is_refused)
+static void version_1_is_read_and_any_damage_is_refused(void **state)
 {
+    (void)state;
     uint8_t data[] = STORED;
     assert_true(is_accepted(seal(data)));
     for (size_t i = 0; i < sizeof(data); i++) {
@@ -51,8 +52,9 @@ UNIT_TEST(version_1_is_read_and_any_damage_is_refused)
     }
 }
 
-UNIT_TEST(a_valid_checksum_does_not_excuse_a_broken_guard)
+static void a_valid_checksum_does_not_excuse_a_broken_guard(void **state)
 {
+    (void)state;
     static const uint8_t changes[][2] = {
         {1, 2},       /* another version */
         {'g', 'm'},   /* data in the marker family */
@@ -69,8 +71,9 @@ UNIT_TEST(a_valid_checksum_does_not_excuse_a_broken_guard)
     }
 }
 
-UNIT_TEST(what_bigtable_would_reject_is_not_staged)
+static void what_bigtable_would_reject_is_not_staged(void **state)
 {
+    (void)state;
     struct fixture fixture;
     fixture_init(&fixture, &bigtable_exactly_once);
     fixture.options[BIGTABLE_STAGED_MARKER_FAMILY].text = BYTES_LITERAL("my.markers");
@@ -83,3 +86,8 @@ UNIT_TEST(what_bigtable_would_reject_is_not_staged)
     host_assert_failed(host, SINK_REASON_REJECTED, "truncate_timestamps");
     host_fini(host);
 }
+
+TEST_MAIN(bigtable_committable,
+          TEST(version_1_is_read_and_any_damage_is_refused),
+          TEST(a_valid_checksum_does_not_excuse_a_broken_guard),
+          TEST(what_bigtable_would_reject_is_not_staged))

@@ -3,8 +3,9 @@
  */
 #include "sinks/bigtable/sinks_testkit.h"
 
-UNIT_TEST(an_ambiguous_failure_says_so_and_is_not_retried)
+static void an_ambiguous_failure_says_so_and_is_not_retried(void **state)
 {
+    (void)state;
     static const enum port_code codes[] = {
         PORT_DEADLINE_EXCEEDED, PORT_UNAVAILABLE, PORT_ABORTED, PORT_CANCELLED};
     for (size_t i = 0; i < ARRAY_COUNT(codes); i++) {
@@ -19,8 +20,9 @@ UNIT_TEST(an_ambiguous_failure_says_so_and_is_not_retried)
     }
 }
 
-UNIT_TEST(a_response_or_a_timeout_settles_an_input_once)
+static void a_response_or_a_timeout_settles_an_input_once(void **state)
 {
+    (void)state;
     struct fixture fixture;
     fixture_init(&fixture, &bigtable_async);
     struct host *host = fixture_open(&fixture, bigtable_async.writer);
@@ -39,3 +41,7 @@ UNIT_TEST(a_response_or_a_timeout_settles_an_input_once)
     assert_int_equal(host->counts[SINK_EFFECT_SETTLE], 2);
     host_fini(host);
 }
+
+TEST_MAIN(bigtable_single_row,
+          TEST(an_ambiguous_failure_says_so_and_is_not_retried),
+          TEST(a_response_or_a_timeout_settles_an_input_once))

@@ -44,8 +44,9 @@ static void assert_accepted(const struct sink_type *type,
     assert_int_equal(message.size, 0);
 }
 
-UNIT_TEST(the_defaults_are_accepted)
+static void the_defaults_are_accepted(void **state)
 {
+    (void)state;
     struct sink_option_value options[CLOUDTASKS_OPTION_COUNT];
     test_options(options);
     assert_accepted(&cloudtasks_at_least_once_unnamed, options, &good_job);
@@ -55,8 +56,9 @@ UNIT_TEST(the_defaults_are_accepted)
     assert_accepted(&cloudtasks_at_least_once_unnamed, options, &bare);
 }
 
-UNIT_TEST(every_gate_of_the_job_is_named)
+static void every_gate_of_the_job_is_named(void **state)
 {
+    (void)state;
     static const struct {
         struct sink_job job;
         const char *expected;
@@ -97,8 +99,9 @@ UNIT_TEST(every_gate_of_the_job_is_named)
     }
 }
 
-UNIT_TEST(every_number_is_held_to_its_bounds)
+static void every_number_is_held_to_its_bounds(void **state)
 {
+    (void)state;
     struct sink_option_value options[CLOUDTASKS_OPTION_COUNT];
     for (uint32_t i = 1; i < CLOUDTASKS_OPTION_COUNT; i++) {
         uint8_t data[512];
@@ -132,8 +135,9 @@ UNIT_TEST(every_number_is_held_to_its_bounds)
                    "name_retention: 0 ns is not within 1000000 ns to 777600000000000 ns");
 }
 
-UNIT_TEST(options_must_agree)
+static void options_must_agree(void **state)
 {
+    (void)state;
     struct sink_option_value options[CLOUDTASKS_OPTION_COUNT];
     test_options(options);
     options[CLOUDTASKS_OPTION_RETRY_MAX_BACKOFF].number = MS(99);
@@ -160,8 +164,9 @@ UNIT_TEST(options_must_agree)
     assert_accepted(&cloudtasks_exactly_once, options, &good_job);
 }
 
-UNIT_TEST(a_queue_must_be_a_queue)
+static void a_queue_must_be_a_queue(void **state)
 {
+    (void)state;
     static const char *const bad[] = {"",
                                       "q",
                                       "projects/p/locations/l/queues/",
@@ -184,8 +189,9 @@ UNIT_TEST(a_queue_must_be_a_queue)
     assert_accepted(&cloudtasks_at_least_once_unnamed, options, &good_job);
 }
 
-UNIT_TEST(tables_are_complete)
+static void tables_are_complete(void **state)
 {
+    (void)state;
     static const struct sink_type *const types[] = {&cloudtasks_at_least_once_unnamed,
                                                     &cloudtasks_at_least_once_named,
                                                     &cloudtasks_exactly_once};
@@ -213,3 +219,11 @@ UNIT_TEST(tables_are_complete)
     }
     assert_true(cloudtasks_options[CLOUDTASKS_OPTION_QUEUE].required);
 }
+
+TEST_MAIN(cloudtasks_sinks,
+          TEST(the_defaults_are_accepted),
+          TEST(every_gate_of_the_job_is_named),
+          TEST(every_number_is_held_to_its_bounds),
+          TEST(options_must_agree),
+          TEST(a_queue_must_be_a_queue),
+          TEST(tables_are_complete))

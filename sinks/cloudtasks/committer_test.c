@@ -94,8 +94,9 @@ static bool returned(const struct host *host)
     return host->counts[SINK_EFFECT_COMMIT_RETURNED] > 0;
 }
 
-UNIT_TEST(the_named_task_is_created_and_left_unsignalled)
+static void the_named_task_is_created_and_left_unsignalled(void **state)
 {
+    (void)state;
     struct host host;
     begin_open(&host, 1);
     commit(&host);
@@ -125,8 +126,9 @@ UNIT_TEST(the_named_task_is_created_and_left_unsignalled)
     end(&host);
 }
 
-UNIT_TEST(an_empty_commit_returns_at_once)
+static void an_empty_commit_returns_at_once(void **state)
 {
+    (void)state;
     struct host host;
     begin_open(&host, 0);
     commit(&host);
@@ -190,8 +192,9 @@ static void assert_expected(struct host *host, enum expectation expected)
     }
 }
 
-UNIT_TEST(every_code_of_the_matrix_is_judged)
+static void every_code_of_the_matrix_is_judged(void **state)
 {
+    (void)state;
     for (enum port_code code = PORT_OK; code < PORT_CODE_COUNT; code++) {
         struct host host;
         begin_open(&host, 1);
@@ -206,8 +209,9 @@ UNIT_TEST(every_code_of_the_matrix_is_judged)
     }
 }
 
-UNIT_TEST(chains_are_classified_by_any_and_by_first)
+static void chains_are_classified_by_any_and_by_first(void **state)
 {
+    (void)state;
     static const struct {
         enum port_code outer;
         enum port_code inner;
@@ -235,8 +239,9 @@ UNIT_TEST(chains_are_classified_by_any_and_by_first)
     }
 }
 
-UNIT_TEST(budgets_are_separate_and_count_the_first_attempt)
+static void budgets_are_separate_and_count_the_first_attempt(void **state)
 {
+    (void)state;
     struct host host;
     begin_open(&host, 1);
     commit(&host);
@@ -268,8 +273,9 @@ UNIT_TEST(budgets_are_separate_and_count_the_first_attempt)
     end(&host);
 }
 
-UNIT_TEST(a_lost_answer_then_already_exists_is_one_commit)
+static void a_lost_answer_then_already_exists_is_one_commit(void **state)
 {
+    (void)state;
     struct host host;
     begin_open(&host, 1);
     commit(&host);
@@ -287,8 +293,9 @@ UNIT_TEST(a_lost_answer_then_already_exists_is_one_commit)
     end(&host);
 }
 
-UNIT_TEST(concurrency_counts_those_in_backoff)
+static void concurrency_counts_those_in_backoff(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, 5);
     user.options[CLOUDTASKS_OPTION_MAX_IN_FLIGHT_TASKS].number = 2;
@@ -309,8 +316,9 @@ UNIT_TEST(concurrency_counts_those_in_backoff)
     end(&host);
 }
 
-UNIT_TEST(room_bounds_the_sends_of_a_step)
+static void room_bounds_the_sends_of_a_step(void **state)
 {
+    (void)state;
     struct host host;
     begin_open(&host, 20);
     host.send_room = 3;
@@ -325,8 +333,9 @@ UNIT_TEST(room_bounds_the_sends_of_a_step)
 /* Age at which an envelope expires: 54 min 40 s. */
 #define WINDOW SECONDS(54 * 60 + 40)
 
-UNIT_TEST(the_deadline_is_strict)
+static void the_deadline_is_strict(void **state)
 {
+    (void)state;
     for (uint32_t late = 0; late <= 1; late++) {
         struct host host;
         begin_open(&host, 1);
@@ -338,8 +347,9 @@ UNIT_TEST(the_deadline_is_strict)
     }
 }
 
-UNIT_TEST(every_attempt_checks_the_deadline)
+static void every_attempt_checks_the_deadline(void **state)
 {
+    (void)state;
     struct host host;
     begin_open(&host, 1);
     host.now.wall += WINDOW - MS(100);
@@ -353,8 +363,9 @@ UNIT_TEST(every_attempt_checks_the_deadline)
     end(&host);
 }
 
-UNIT_TEST(a_send_that_waited_for_room_checks_again)
+static void a_send_that_waited_for_room_checks_again(void **state)
 {
+    (void)state;
     struct host host;
     begin_open(&host, 1);
     host.send_room = 0;
@@ -369,8 +380,9 @@ UNIT_TEST(a_send_that_waited_for_room_checks_again)
     end(&host);
 }
 
-UNIT_TEST(todays_options_tighten_the_deadline_and_never_loosen_it)
+static void todays_options_tighten_the_deadline_and_never_loosen_it(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, 1);
     user.options[CLOUDTASKS_OPTION_NAME_RETENTION].number = MINUTES(30);
@@ -388,8 +400,9 @@ UNIT_TEST(todays_options_tighten_the_deadline_and_never_loosen_it)
     end(&host);
 }
 
-UNIT_TEST(assume_committed_signals_only_what_has_expired)
+static void assume_committed_signals_only_what_has_expired(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, 2);
     user.options[CLOUDTASKS_OPTION_EXPIRED_ENVELOPE_POLICY].number =
@@ -411,8 +424,9 @@ UNIT_TEST(assume_committed_signals_only_what_has_expired)
     end(&host);
 }
 
-UNIT_TEST(many_expired_envelopes_do_not_overflow_the_list)
+static void many_expired_envelopes_do_not_overflow_the_list(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, REQUESTS_MAX);
     user.options[CLOUDTASKS_OPTION_EXPIRED_ENVELOPE_POLICY].number =
@@ -427,8 +441,9 @@ UNIT_TEST(many_expired_envelopes_do_not_overflow_the_list)
     end(&host);
 }
 
-UNIT_TEST(drop_finalises_without_a_send_or_signal)
+static void drop_finalises_without_a_send_or_signal(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, 4);
     user.options[CLOUDTASKS_OPTION_EXPIRED_ENVELOPE_POLICY].number = CLOUDTASKS_EXPIRY_DROP;
@@ -442,8 +457,9 @@ UNIT_TEST(drop_finalises_without_a_send_or_signal)
     end(&host);
 }
 
-UNIT_TEST(create_anyway_sends_and_counts_each_attempt)
+static void create_anyway_sends_and_counts_each_attempt(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, 1);
     user.options[CLOUDTASKS_OPTION_EXPIRED_ENVELOPE_POLICY].number =
@@ -461,8 +477,9 @@ UNIT_TEST(create_anyway_sends_and_counts_each_attempt)
 }
 
 /* A bad envelope behind good ones: nothing of the commit may leave, under any policy. */
-UNIT_TEST(one_bad_envelope_stops_the_whole_commit)
+static void one_bad_envelope_stops_the_whole_commit(void **state)
 {
+    (void)state;
     for (uint8_t policy = 0; policy < CLOUDTASKS_EXPIRY_COUNT; policy++) {
         for (int foreign = 0; foreign <= 1; foreign++) {
             struct host host;
@@ -487,8 +504,9 @@ UNIT_TEST(one_bad_envelope_stops_the_whole_commit)
     }
 }
 
-UNIT_TEST(a_failure_cancels_the_rest_and_signals_nothing_of_it)
+static void a_failure_cancels_the_rest_and_signals_nothing_of_it(void **state)
 {
+    (void)state;
     struct host host;
     begin_open(&host, 3);
     commit(&host);
@@ -504,8 +522,9 @@ UNIT_TEST(a_failure_cancels_the_rest_and_signals_nothing_of_it)
 }
 
 /* The sends of the step that fails must still be readable after it. */
-UNIT_TEST(a_failure_in_the_step_that_sends_keeps_the_sent_bytes)
+static void a_failure_in_the_step_that_sends_keeps_the_sent_bytes(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, 1);
     struct sink_commit_request young = requests[0];
@@ -537,8 +556,9 @@ static void begin_reading(struct host *host, nanos retention)
     assert_int_equal(host_count(host, SINK_EFFECT_OPENED), 0);
 }
 
-UNIT_TEST(the_queue_must_remember_as_long_as_the_option_says)
+static void the_queue_must_remember_as_long_as_the_option_says(void **state)
 {
+    (void)state;
     static const struct {
         nanos retention;
         int64_t seconds; /* 0: absent */
@@ -572,8 +592,9 @@ UNIT_TEST(the_queue_must_remember_as_long_as_the_option_says)
     }
 }
 
-UNIT_TEST(an_unreadable_queue_is_refused_after_its_retries)
+static void an_unreadable_queue_is_refused_after_its_retries(void **state)
 {
+    (void)state;
     for (enum port_code code = PORT_CANCELLED; code < PORT_CODE_COUNT; code++) {
         struct host host;
         begin_reading(&host, HOURS(1));
@@ -594,8 +615,9 @@ UNIT_TEST(an_unreadable_queue_is_refused_after_its_retries)
     }
 }
 
-UNIT_TEST(a_silent_queue_is_asked_again)
+static void a_silent_queue_is_asked_again(void **state)
 {
+    (void)state;
     struct host host;
     begin_reading(&host, HOURS(1));
     host_fire(&host);
@@ -663,8 +685,9 @@ static bool story(struct host *host, uint32_t stop_after)
     return !host->failed;
 }
 
-UNIT_TEST(close_at_every_moment_cancels_and_sends_nothing_more)
+static void close_at_every_moment_cancels_and_sends_nothing_more(void **state)
 {
+    (void)state;
     for (uint32_t stop = 0; stop <= 14; stop++) {
         struct host host;
         begin(&host, 3);
@@ -686,8 +709,9 @@ UNIT_TEST(close_at_every_moment_cancels_and_sends_nothing_more)
     }
 }
 
-UNIT_TEST(close_with_more_cancels_than_a_list_holds_goes_on_with_more)
+static void close_with_more_cancels_than_a_list_holds_goes_on_with_more(void **state)
 {
+    (void)state;
     for (int fails = 0; fails <= 1; fails++) {
         struct host host;
         begin_open(&host, REQUESTS_MAX);
@@ -706,8 +730,9 @@ UNIT_TEST(close_with_more_cancels_than_a_list_holds_goes_on_with_more)
     }
 }
 
-UNIT_TEST(attempts_that_expire_together_do_not_overflow_the_list)
+static void attempts_that_expire_together_do_not_overflow_the_list(void **state)
 {
+    (void)state;
     struct host host;
     begin_open(&host, REQUESTS_MAX);
     host.send_room = 300;
@@ -724,8 +749,9 @@ UNIT_TEST(attempts_that_expire_together_do_not_overflow_the_list)
     end(&host);
 }
 
-UNIT_TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing)
+static void an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing(void **state)
 {
+    (void)state;
     bool done = false;
     for (uint64_t n = 1; !done; n++) {
         struct host host;
@@ -742,8 +768,9 @@ UNIT_TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing)
     }
 }
 
-UNIT_TEST(unusable_options_are_refused_at_init)
+static void unusable_options_are_refused_at_init(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, 1);
     user.options[CLOUDTASKS_OPTION_REQUEST_TIMEOUT].number = 0;
@@ -752,8 +779,9 @@ UNIT_TEST(unusable_options_are_refused_at_init)
 }
 
 /* Valid bytes whose origin lies so far ahead that today's window would overflow. */
-UNIT_TEST(an_origin_beyond_time_is_refused)
+static void an_origin_beyond_time_is_refused(void **state)
 {
+    (void)state;
     struct host host;
     begin_open(&host, 1);
     uint8_t data[1024];
@@ -772,8 +800,9 @@ UNIT_TEST(an_origin_beyond_time_is_refused)
     end(&host);
 }
 
-UNIT_TEST(notices_mean_nothing_and_broken_contracts_are_checks)
+static void notices_mean_nothing_and_broken_contracts_are_checks(void **state)
 {
+    (void)state;
     static const enum sink_event_kind unexpected[] = {SINK_EVENT_NONE,
                                                       SINK_EVENT_OPEN,
                                                       SINK_EVENT_RECORD,
@@ -793,3 +822,34 @@ UNIT_TEST(notices_mean_nothing_and_broken_contracts_are_checks)
     expect_check_failure(commit(&host));
     end(&host);
 }
+
+TEST_MAIN(committer,
+          TEST(the_named_task_is_created_and_left_unsignalled),
+          TEST(an_empty_commit_returns_at_once),
+          TEST(every_code_of_the_matrix_is_judged),
+          TEST(chains_are_classified_by_any_and_by_first),
+          TEST(budgets_are_separate_and_count_the_first_attempt),
+          TEST(a_lost_answer_then_already_exists_is_one_commit),
+          TEST(concurrency_counts_those_in_backoff),
+          TEST(room_bounds_the_sends_of_a_step),
+          TEST(the_deadline_is_strict),
+          TEST(every_attempt_checks_the_deadline),
+          TEST(a_send_that_waited_for_room_checks_again),
+          TEST(todays_options_tighten_the_deadline_and_never_loosen_it),
+          TEST(assume_committed_signals_only_what_has_expired),
+          TEST(many_expired_envelopes_do_not_overflow_the_list),
+          TEST(drop_finalises_without_a_send_or_signal),
+          TEST(create_anyway_sends_and_counts_each_attempt),
+          TEST(one_bad_envelope_stops_the_whole_commit),
+          TEST(a_failure_cancels_the_rest_and_signals_nothing_of_it),
+          TEST(a_failure_in_the_step_that_sends_keeps_the_sent_bytes),
+          TEST(the_queue_must_remember_as_long_as_the_option_says),
+          TEST(an_unreadable_queue_is_refused_after_its_retries),
+          TEST(a_silent_queue_is_asked_again),
+          TEST(close_at_every_moment_cancels_and_sends_nothing_more),
+          TEST(close_with_more_cancels_than_a_list_holds_goes_on_with_more),
+          TEST(attempts_that_expire_together_do_not_overflow_the_list),
+          TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing),
+          TEST(unusable_options_are_refused_at_init),
+          TEST(an_origin_beyond_time_is_refused),
+          TEST(notices_mean_nothing_and_broken_contracts_are_checks))

@@ -49,8 +49,9 @@ decoded(const struct host_send *send, const struct allocator *allocator, size_t 
     return value;
 }
 
-UNIT_TEST(a_record_is_sent_at_once_and_accepted)
+static void a_record_is_sent_at_once_and_accepted(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     host_record(&host, 7, "k", "hello");
@@ -70,8 +71,9 @@ UNIT_TEST(a_record_is_sent_at_once_and_accepted)
     host_fini(&host);
 }
 
-UNIT_TEST(a_named_task_is_called_by_the_hash_of_its_id)
+static void a_named_task_is_called_by_the_hash_of_its_id(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, true);
     host_record(&host, 1, "order-1", "a");
@@ -89,8 +91,9 @@ UNIT_TEST(a_named_task_is_called_by_the_hash_of_its_id)
     host_fini(&host);
 }
 
-UNIT_TEST(the_resolver_chooses_the_queue_unless_it_is_fixed)
+static void the_resolver_chooses_the_queue_unless_it_is_fixed(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, true);
     host_record(&host, 1, KEY_ELSEWHERE, "a");
@@ -177,8 +180,9 @@ static void assert_expected(struct host *host, enum expectation expected)
     }
 }
 
-UNIT_TEST(every_code_of_the_matrix_is_judged)
+static void every_code_of_the_matrix_is_judged(void **state)
 {
+    (void)state;
     for (int named = 0; named <= 1; named++) {
         for (enum port_code code = PORT_OK; code < PORT_CODE_COUNT; code++) {
             struct host host;
@@ -199,8 +203,9 @@ UNIT_TEST(every_code_of_the_matrix_is_judged)
     }
 }
 
-UNIT_TEST(no_status_at_all_fails)
+static void no_status_at_all_fails(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, true);
     host_record(&host, 1, "k", "v");
@@ -210,8 +215,9 @@ UNIT_TEST(no_status_at_all_fails)
     host_fini(&host);
 }
 
-UNIT_TEST(chains_are_classified_by_any_and_by_first)
+static void chains_are_classified_by_any_and_by_first(void **state)
 {
+    (void)state;
     static const struct {
         enum port_code outer;
         enum port_code inner;
@@ -251,8 +257,9 @@ UNIT_TEST(chains_are_classified_by_any_and_by_first)
     host_fini(&host);
 }
 
-UNIT_TEST(a_retry_sends_the_same_bytes_under_a_new_number)
+static void a_retry_sends_the_same_bytes_under_a_new_number(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, true);
     host_record(&host, 1, "k", "v");
@@ -272,8 +279,9 @@ UNIT_TEST(a_retry_sends_the_same_bytes_under_a_new_number)
     host_fini(&host);
 }
 
-UNIT_TEST(the_transient_budget_counts_the_first_attempt)
+static void the_transient_budget_counts_the_first_attempt(void **state)
 {
+    (void)state;
     static const nanos pauses[] = {100, 200, 400, 800, 1600, 3200, 6400};
     struct host host;
     begin(&host, false);
@@ -290,8 +298,9 @@ UNIT_TEST(the_transient_budget_counts_the_first_attempt)
     host_fini(&host);
 }
 
-UNIT_TEST(the_not_found_budget_is_its_own)
+static void the_not_found_budget_is_its_own(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     host_record(&host, 1, "k", "v");
@@ -312,8 +321,9 @@ UNIT_TEST(the_not_found_budget_is_its_own)
     host_fini(&host);
 }
 
-UNIT_TEST(parked_requests_count_against_the_cap)
+static void parked_requests_count_against_the_cap(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     host.half->fini(host.state);
@@ -344,8 +354,9 @@ UNIT_TEST(parked_requests_count_against_the_cap)
     host_fini(&host);
 }
 
-UNIT_TEST(without_room_a_record_waits_for_more)
+static void without_room_a_record_waits_for_more(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     host.send_room = 0;
@@ -367,8 +378,9 @@ UNIT_TEST(without_room_a_record_waits_for_more)
     host_fini(&host);
 }
 
-UNIT_TEST(a_barrier_waits_for_flight_parking_and_verdicts_and_then_flushes)
+static void a_barrier_waits_for_flight_parking_and_verdicts_and_then_flushes(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     host_record(&host, 1, "k", "v");
@@ -393,8 +405,9 @@ UNIT_TEST(a_barrier_waits_for_flight_parking_and_verdicts_and_then_flushes)
     host_fini(&host);
 }
 
-UNIT_TEST(a_rejected_record_is_routed_with_its_payload)
+static void a_rejected_record_is_routed_with_its_payload(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, true);
     host_record(&host, 9, "k", "v");
@@ -417,8 +430,9 @@ UNIT_TEST(a_rejected_record_is_routed_with_its_payload)
     host_fini(&host);
 }
 
-UNIT_TEST(failures_of_user_code_are_routed_skipped_or_fatal)
+static void failures_of_user_code_are_routed_skipped_or_fatal(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, true);
     host_record(&host, 1, "k", VALUE_FAILS);
@@ -456,8 +470,9 @@ UNIT_TEST(failures_of_user_code_are_routed_skipped_or_fatal)
     host_fini(&host);
 }
 
-UNIT_TEST(restored_state_is_refused)
+static void restored_state_is_refused(void **state)
 {
+    (void)state;
     struct host host;
     begin_raw(&host, false);
     assert_int_equal(host_init(&host, &cloudtasks_eager_unnamed_half, &user.env), ERR_OK);
@@ -468,8 +483,9 @@ UNIT_TEST(restored_state_is_refused)
     host_fini(&host);
 }
 
-UNIT_TEST(unusable_options_are_refused_at_init)
+static void unusable_options_are_refused_at_init(void **state)
 {
+    (void)state;
     struct host host;
     begin_raw(&host, false);
     user.options[CLOUDTASKS_OPTION_MAX_IN_FLIGHT_TASKS].number = 0;
@@ -550,8 +566,9 @@ static bool story(struct host *host, uint32_t stop_after)
     return !host->failed;
 }
 
-UNIT_TEST(close_at_every_moment_cancels_and_sends_nothing_more)
+static void close_at_every_moment_cancels_and_sends_nothing_more(void **state)
 {
+    (void)state;
     for (uint32_t stop = 0; stop <= 18; stop++) {
         struct host host;
         begin_raw(&host, true);
@@ -571,8 +588,9 @@ UNIT_TEST(close_at_every_moment_cancels_and_sends_nothing_more)
     }
 }
 
-UNIT_TEST(close_with_more_cancels_than_a_list_holds_goes_on_with_more)
+static void close_with_more_cancels_than_a_list_holds_goes_on_with_more(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     for (uint32_t i = 0; i < 700; i++) {
@@ -586,8 +604,9 @@ UNIT_TEST(close_with_more_cancels_than_a_list_holds_goes_on_with_more)
     host_fini(&host);
 }
 
-UNIT_TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing)
+static void an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing(void **state)
 {
+    (void)state;
     bool done = false;
     for (uint64_t n = 1; !done; n++) {
         struct host host;
@@ -609,8 +628,9 @@ UNIT_TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing)
     }
 }
 
-UNIT_TEST(after_a_failure_nothing_but_close_is_heard)
+static void after_a_failure_nothing_but_close_is_heard(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     host_record(&host, 1, "k", "v");
@@ -625,8 +645,9 @@ UNIT_TEST(after_a_failure_nothing_but_close_is_heard)
     host_fini(&host);
 }
 
-UNIT_TEST(a_record_that_waits_is_dropped_by_close)
+static void a_record_that_waits_is_dropped_by_close(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     host.send_room = 0;
@@ -637,8 +658,9 @@ UNIT_TEST(a_record_that_waits_is_dropped_by_close)
     host_fini(&host);
 }
 
-UNIT_TEST(notices_mean_nothing_and_broken_contracts_are_checks)
+static void notices_mean_nothing_and_broken_contracts_are_checks(void **state)
 {
+    (void)state;
     static const enum sink_event_kind unexpected[] = {SINK_EVENT_NONE,
                                                       SINK_EVENT_OPEN,
                                                       SINK_EVENT_COMMIT,
@@ -674,8 +696,9 @@ static void begin_failing(struct host *host)
     host_answer_code(host, 0, PORT_PERMISSION_DENIED);
 }
 
-UNIT_TEST(a_rejection_after_a_fatal_response_still_reaches_the_policy)
+static void a_rejection_after_a_fatal_response_still_reaches_the_policy(void **state)
 {
+    (void)state;
     struct host host;
     begin_failing(&host);
     host_answer_code(&host, 1, PORT_INVALID_ARGUMENT);
@@ -688,8 +711,9 @@ UNIT_TEST(a_rejection_after_a_fatal_response_still_reaches_the_policy)
     host_fini(&host);
 }
 
-UNIT_TEST(a_pending_failure_is_reported_at_the_next_record_or_barrier)
+static void a_pending_failure_is_reported_at_the_next_record_or_barrier(void **state)
 {
+    (void)state;
     struct host host;
     begin_failing(&host);
     host_record(&host, 4, "k", "v");
@@ -702,3 +726,29 @@ UNIT_TEST(a_pending_failure_is_reported_at_the_next_record_or_barrier)
     assert_int_equal(host.counts[SINK_EFFECT_BARRIER_DONE], 0);
     host_fini(&host);
 }
+
+TEST_MAIN(eager_writer,
+          TEST(a_rejection_after_a_fatal_response_still_reaches_the_policy),
+          TEST(a_pending_failure_is_reported_at_the_next_record_or_barrier),
+          TEST(a_record_is_sent_at_once_and_accepted),
+          TEST(a_named_task_is_called_by_the_hash_of_its_id),
+          TEST(the_resolver_chooses_the_queue_unless_it_is_fixed),
+          TEST(every_code_of_the_matrix_is_judged),
+          TEST(no_status_at_all_fails),
+          TEST(chains_are_classified_by_any_and_by_first),
+          TEST(a_retry_sends_the_same_bytes_under_a_new_number),
+          TEST(the_transient_budget_counts_the_first_attempt),
+          TEST(the_not_found_budget_is_its_own),
+          TEST(parked_requests_count_against_the_cap),
+          TEST(without_room_a_record_waits_for_more),
+          TEST(a_barrier_waits_for_flight_parking_and_verdicts_and_then_flushes),
+          TEST(a_rejected_record_is_routed_with_its_payload),
+          TEST(failures_of_user_code_are_routed_skipped_or_fatal),
+          TEST(restored_state_is_refused),
+          TEST(unusable_options_are_refused_at_init),
+          TEST(close_at_every_moment_cancels_and_sends_nothing_more),
+          TEST(close_with_more_cancels_than_a_list_holds_goes_on_with_more),
+          TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing),
+          TEST(after_a_failure_nothing_but_close_is_heard),
+          TEST(a_record_that_waits_is_dropped_by_close),
+          TEST(notices_mean_nothing_and_broken_contracts_are_checks))

@@ -53,8 +53,9 @@ static void reseal(uint8_t *data, size_t size)
     byte_writer_u32_be(&writer, digest_checksum((struct bytes){data + 4, size - 8}));
 }
 
-UNIT_TEST(what_is_encoded_is_decoded)
+static void what_is_encoded_is_decoded(void **state)
 {
+    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     struct envelope envelope;
@@ -72,8 +73,9 @@ UNIT_TEST(what_is_encoded_is_decoded)
     assert_bytes_equal(task->http_request->body, BYTES_LITERAL("b"));
 }
 
-UNIT_TEST(the_frame_has_a_fixed_part_of_32_bytes_and_the_magic_in_front)
+static void the_frame_has_a_fixed_part_of_32_bytes_and_the_magic_in_front(void **state)
 {
+    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     struct envelope envelope;
@@ -82,8 +84,9 @@ UNIT_TEST(the_frame_has_a_fixed_part_of_32_bytes_and_the_magic_in_front)
     assert_bytes_equal(((struct bytes){data, 8}), BYTES_LITERAL("\0\0\0\1CTSE"));
 }
 
-UNIT_TEST(every_cut_is_refused)
+static void every_cut_is_refused(void **state)
 {
+    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     for (size_t cut = 0; cut < size; cut++) {
@@ -92,8 +95,9 @@ UNIT_TEST(every_cut_is_refused)
     }
 }
 
-UNIT_TEST(bytes_behind_the_end_are_refused)
+static void bytes_behind_the_end_are_refused(void **state)
 {
+    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     data[size] = 0;
@@ -101,8 +105,9 @@ UNIT_TEST(bytes_behind_the_end_are_refused)
     assert_int_equal(envelope_decode((struct bytes){data, size + 1}, &envelope), ERR_CORRUPT);
 }
 
-UNIT_TEST(every_flipped_bit_is_refused)
+static void every_flipped_bit_is_refused(void **state)
 {
+    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     for (size_t i = 0; i < 8 * size; i++) {
@@ -113,8 +118,9 @@ UNIT_TEST(every_flipped_bit_is_refused)
     }
 }
 
-UNIT_TEST(another_version_is_named_as_such)
+static void another_version_is_named_as_such(void **state)
 {
+    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     data[3] = 2;
@@ -123,8 +129,9 @@ UNIT_TEST(another_version_is_named_as_such)
 }
 
 /* Also with a right checksum: whoever can write the bytes can seal them. */
-UNIT_TEST(sealed_nonsense_is_refused)
+static void sealed_nonsense_is_refused(void **state)
 {
+    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     struct envelope envelope;
@@ -163,8 +170,9 @@ UNIT_TEST(sealed_nonsense_is_refused)
     assert_int_equal(envelope_decode((struct bytes){data, size}, &envelope), ERR_OK);
 }
 
-UNIT_TEST(parts_of_a_wrong_size_are_refused)
+static void parts_of_a_wrong_size_are_refused(void **state)
 {
+    (void)state;
     uint8_t data[512];
     const size_t size = make(data, sizeof(data));
     struct envelope envelope;
@@ -180,8 +188,9 @@ UNIT_TEST(parts_of_a_wrong_size_are_refused)
     assert_int_equal(envelope_decode((struct bytes){data, size}, &envelope), ERR_INVALID);
 }
 
-UNIT_TEST(identities_have_their_form)
+static void identities_have_their_form(void **state)
 {
+    (void)state;
     struct identity a;
     struct identity b;
     identity_of_key(&a, BYTES_LITERAL("abc"));
@@ -195,3 +204,14 @@ UNIT_TEST(identities_have_their_form)
     assert_false(identity_name_is_valid(BYTES_LITERAL("q"), BYTES_LITERAL("q/tasks/abc")));
     expect_check_failure(identity_of_key(&a, (struct bytes){0}));
 }
+
+TEST_MAIN(envelope,
+          TEST(what_is_encoded_is_decoded),
+          TEST(the_frame_has_a_fixed_part_of_32_bytes_and_the_magic_in_front),
+          TEST(every_cut_is_refused),
+          TEST(bytes_behind_the_end_are_refused),
+          TEST(every_flipped_bit_is_refused),
+          TEST(another_version_is_named_as_such),
+          TEST(sealed_nonsense_is_refused),
+          TEST(parts_of_a_wrong_size_are_refused),
+          TEST(identities_have_their_form))

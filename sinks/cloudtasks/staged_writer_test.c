@@ -36,8 +36,9 @@ static uint32_t length(const struct sink_committable *list)
     return count;
 }
 
-UNIT_TEST(records_become_envelopes_at_the_barrier_and_nothing_is_sent)
+static void records_become_envelopes_at_the_barrier_and_nothing_is_sent(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     open_it(&host);
@@ -74,8 +75,9 @@ UNIT_TEST(records_become_envelopes_at_the_barrier_and_nothing_is_sent)
     host_fini(&host);
 }
 
-UNIT_TEST(unkeyed_names_are_fresh_and_keyed_ones_are_not)
+static void unkeyed_names_are_fresh_and_keyed_ones_are_not(void **state)
 {
+    (void)state;
     for (int keyed = 0; keyed <= 1; keyed++) {
         struct host host;
         begin(&host, keyed != 0);
@@ -91,8 +93,9 @@ UNIT_TEST(unkeyed_names_are_fresh_and_keyed_ones_are_not)
     }
 }
 
-UNIT_TEST(every_failure_of_a_record_fails_the_job)
+static void every_failure_of_a_record_fails_the_job(void **state)
 {
+    (void)state;
     static const struct {
         const char *key;
         const char *value;
@@ -138,8 +141,9 @@ static size_t task_size_of(size_t padding)
     return size;
 }
 
-UNIT_TEST(a_task_of_exactly_the_limit_is_staged_and_one_more_byte_is_not)
+static void a_task_of_exactly_the_limit_is_staged_and_one_more_byte_is_not(void **state)
 {
+    (void)state;
     const size_t padding = 99000 + (100000 - task_size_of(99000));
     assert_int_equal(task_size_of(padding), 100000);
     struct host host;
@@ -151,8 +155,9 @@ UNIT_TEST(a_task_of_exactly_the_limit_is_staged_and_one_more_byte_is_not)
     host_fini(&host);
 }
 
-UNIT_TEST(the_count_cap_fails_without_waiting_and_is_freed_by_the_barrier)
+static void the_count_cap_fails_without_waiting_and_is_freed_by_the_barrier(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     user.options[CLOUDTASKS_OPTION_MAX_STAGED_TASKS].number = 2;
@@ -171,8 +176,9 @@ UNIT_TEST(the_count_cap_fails_without_waiting_and_is_freed_by_the_barrier)
     host_fini(&host);
 }
 
-UNIT_TEST(the_byte_cap_charges_256_more_per_task)
+static void the_byte_cap_charges_256_more_per_task(void **state)
 {
+    (void)state;
     const size_t charge = task_size_of(10) + 256;
     for (uint64_t short_by = 0; short_by <= 1; short_by++) {
         struct host host;
@@ -187,8 +193,9 @@ UNIT_TEST(the_byte_cap_charges_256_more_per_task)
     }
 }
 
-UNIT_TEST(a_clock_beyond_time_fails)
+static void a_clock_beyond_time_fails(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     open_it(&host);
@@ -198,8 +205,9 @@ UNIT_TEST(a_clock_beyond_time_fails)
     host_fini(&host);
 }
 
-UNIT_TEST(restored_state_and_bad_options_are_refused)
+static void restored_state_and_bad_options_are_refused(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     assert_int_equal(host_init(&host, &cloudtasks_staged_writer_half, &user.env), ERR_OK);
@@ -214,8 +222,9 @@ UNIT_TEST(restored_state_and_bad_options_are_refused)
     host_fini(&host);
 }
 
-UNIT_TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing)
+static void an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing(void **state)
 {
+    (void)state;
     for (uint64_t n = 1; n <= 3; n++) {
         struct host host;
         begin(&host, false);
@@ -229,3 +238,14 @@ UNIT_TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing)
         host_fini(&host);
     }
 }
+
+TEST_MAIN(staged_writer,
+          TEST(records_become_envelopes_at_the_barrier_and_nothing_is_sent),
+          TEST(unkeyed_names_are_fresh_and_keyed_ones_are_not),
+          TEST(every_failure_of_a_record_fails_the_job),
+          TEST(a_task_of_exactly_the_limit_is_staged_and_one_more_byte_is_not),
+          TEST(the_count_cap_fails_without_waiting_and_is_freed_by_the_barrier),
+          TEST(the_byte_cap_charges_256_more_per_task),
+          TEST(a_clock_beyond_time_fails),
+          TEST(restored_state_and_bad_options_are_refused),
+          TEST(an_allocator_at_its_limit_fails_the_sink_and_leaks_nothing))

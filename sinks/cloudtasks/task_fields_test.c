@@ -57,8 +57,9 @@ static void assert_task_sent(const struct host *host)
     assert_memory_equal(send->bytes + send->size - task.size, task.data, task.size);
 }
 
-UNIT_TEST(the_eager_writers_keep_every_field)
+static void the_eager_writers_keep_every_field(void **state)
 {
+    (void)state;
     for (int named = 0; named <= 1; named++) {
         struct test_user *user = create_user(named);
         struct host host;
@@ -70,8 +71,9 @@ UNIT_TEST(the_eager_writers_keep_every_field)
     }
 }
 
-UNIT_TEST(a_committable_keeps_every_field)
+static void a_committable_keeps_every_field(void **state)
 {
+    (void)state;
     struct test_user *user = create_user(true);
     struct host host;
     start(&host, &cloudtasks_staged_writer_half, user);
@@ -88,3 +90,7 @@ UNIT_TEST(a_committable_keeps_every_field)
     host_forget(&request);
     free(user);
 }
+
+TEST_MAIN(task_fields,
+          TEST(the_eager_writers_keep_every_field),
+          TEST(a_committable_keeps_every_field))

@@ -25,8 +25,9 @@ static void seal(uint8_t *frame, size_t size)
     byte_writer_u32_be(&writer, digest_checksum((struct bytes){frame, size - 4}));
 }
 
-UNIT_TEST(a_committable_is_read_as_it_was_written)
+static void a_committable_is_read_as_it_was_written(void **state)
 {
+    (void)state;
     uint8_t frame[FRAME_MAX];
     struct unit_frame read = {0};
     const size_t size = unit_frame_size(&example);
@@ -41,8 +42,9 @@ UNIT_TEST(a_committable_is_read_as_it_was_written)
 }
 
 /* Goal: no other bytes pass for a committable. Method: cut it everywhere, flip every bit. */
-UNIT_TEST(a_spoilt_committable_is_refused)
+static void a_spoilt_committable_is_refused(void **state)
 {
+    (void)state;
     uint8_t frame[FRAME_MAX];
     struct unit_frame read = {0};
     const size_t size = unit_frame_size(&example);
@@ -70,8 +72,9 @@ UNIT_TEST(a_spoilt_committable_is_refused)
     assert_int_equal(read.rows, 0);
 }
 
-UNIT_TEST(units_differ_by_their_nonce)
+static void units_differ_by_their_nonce(void **state)
 {
+    (void)state;
     char one[UNIT_NAME_SIZE];
     char other[UNIT_NAME_SIZE];
     unit_frame_name(5, one);
@@ -107,8 +110,9 @@ static void release(const struct allocator *allocator, struct list *entries)
     }
 }
 
-UNIT_TEST(a_buffer_is_read_as_it_was_written)
+static void a_buffer_is_read_as_it_was_written(void **state)
 {
+    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     uint8_t frame[FRAME_MAX];
     struct list written;
@@ -132,8 +136,9 @@ UNIT_TEST(a_buffer_is_read_as_it_was_written)
 
 /* Goal: no other bytes pass for a buffer, and nothing leaks. Method: cut it everywhere, flip every
  * bit, count one entry too many. */
-UNIT_TEST(a_spoilt_buffer_is_refused)
+static void a_spoilt_buffer_is_refused(void **state)
 {
+    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     uint8_t frame[FRAME_MAX];
     struct list entries;
@@ -168,9 +173,18 @@ UNIT_TEST(a_spoilt_buffer_is_refused)
                      ERR_VERSION);
 }
 
-UNIT_TEST(an_id_is_where_the_record_stands)
+static void an_id_is_where_the_record_stands(void **state)
 {
+    (void)state;
     uint8_t id[BUFFERED_ID_SIZE];
     const uint8_t expected[] = {0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 1, 3};
     assert_bytes_equal(buffered_id(2, 259, id), ((struct bytes){expected, sizeof(expected)}));
 }
+
+TEST_MAIN(frames,
+          TEST(a_committable_is_read_as_it_was_written),
+          TEST(a_spoilt_committable_is_refused),
+          TEST(units_differ_by_their_nonce),
+          TEST(a_buffer_is_read_as_it_was_written),
+          TEST(a_spoilt_buffer_is_refused),
+          TEST(an_id_is_where_the_record_stands))

@@ -100,8 +100,9 @@ static void refuse(struct host *host, uint32_t send, enum port_code code)
     host_step(host, &event);
 }
 
-UNIT_TEST(a_full_batch_leaves_at_once_and_one_at_a_time)
+static void a_full_batch_leaves_at_once_and_one_at_a_time(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 3);
@@ -118,8 +119,9 @@ UNIT_TEST(a_full_batch_leaves_at_once_and_one_at_a_time)
     host_fini(&host);
 }
 
-UNIT_TEST(an_entry_lingers_for_its_time_only)
+static void an_entry_lingers_for_its_time_only(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     const nanos began = host.now.monotonic;
@@ -139,8 +141,9 @@ UNIT_TEST(an_entry_lingers_for_its_time_only)
 }
 
 /* Goal: an entry is decided by its own verdict; what has none goes back to where it stood. */
-UNIT_TEST(entries_without_a_verdict_go_first_again)
+static void entries_without_a_verdict_go_first_again(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 6);
@@ -156,8 +159,9 @@ UNIT_TEST(entries_without_a_verdict_go_first_again)
     host_fini(&host);
 }
 
-UNIT_TEST(a_response_may_reject_more_entries_than_a_step_has_effects)
+static void a_response_may_reject_more_entries_than_a_step_has_effects(void **state)
 {
+    (void)state;
     struct host host;
     char codes[VERDICTS_MAX + 1] = {0};
     memset(codes, 'i', VERDICTS_MAX);
@@ -171,8 +175,9 @@ UNIT_TEST(a_response_may_reject_more_entries_than_a_step_has_effects)
     host_fini(&host);
 }
 
-UNIT_TEST(a_failure_that_passes_pauses_all_sending)
+static void a_failure_that_passes_pauses_all_sending(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 4);
@@ -187,8 +192,9 @@ UNIT_TEST(a_failure_that_passes_pauses_all_sending)
     host_fini(&host);
 }
 
-UNIT_TEST(a_request_of_unknown_outcome_is_sent_again)
+static void a_request_of_unknown_outcome_is_sent_again(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 4);
@@ -198,8 +204,9 @@ UNIT_TEST(a_request_of_unknown_outcome_is_sent_again)
     host_fini(&host);
 }
 
-UNIT_TEST(attempts_that_decide_nothing_are_used_up)
+static void attempts_that_decide_nothing_are_used_up(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     user.options[IDEMPOTENT_OPTION_RETRY_MAX_ATTEMPTS].number = 3;
@@ -218,8 +225,9 @@ UNIT_TEST(attempts_that_decide_nothing_are_used_up)
     host_fini(&host);
 }
 
-UNIT_TEST(a_definite_error_fails_the_job)
+static void a_definite_error_fails_the_job(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 4);
@@ -233,8 +241,9 @@ UNIT_TEST(a_definite_error_fails_the_job)
     host_fini(&host);
 }
 
-UNIT_TEST(verdicts_of_no_entry_are_ignored)
+static void verdicts_of_no_entry_are_ignored(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 4);
@@ -249,8 +258,9 @@ UNIT_TEST(verdicts_of_no_entry_are_ignored)
     host_fini(&host);
 }
 
-UNIT_TEST(a_refused_entry_goes_to_the_policy_alone)
+static void a_refused_entry_goes_to_the_policy_alone(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 4);
@@ -268,8 +278,9 @@ UNIT_TEST(a_refused_entry_goes_to_the_policy_alone)
 
 /* Goal: a verdict on a batch is none on its entries. Method: refuse three as a whole; they go alone, and
  * what comes later goes together again. */
-UNIT_TEST(a_batch_that_is_refused_whole_goes_one_by_one)
+static void a_batch_that_is_refused_whole_goes_one_by_one(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 6);
@@ -289,8 +300,9 @@ UNIT_TEST(a_batch_that_is_refused_whole_goes_one_by_one)
     host_fini(&host);
 }
 
-UNIT_TEST(a_batch_holds_each_key_once_when_asked)
+static void a_batch_holds_each_key_once_when_asked(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     user.options[IDEMPOTENT_OPTION_DISTINCT_KEYS].number = 1;
@@ -307,8 +319,9 @@ UNIT_TEST(a_batch_holds_each_key_once_when_asked)
     host_fini(&host);
 }
 
-UNIT_TEST(a_barrier_drains_and_then_flushes_the_policy)
+static void a_barrier_drains_and_then_flushes_the_policy(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 2);
@@ -346,8 +359,9 @@ static void buffer_in_state(struct host *host)
 
 /* Goal: what was sent is settled before the snapshot, what was not is in it, and goes on from there
  * without anything new to wake it. */
-UNIT_TEST(a_buffer_is_kept_restored_and_sent)
+static void a_buffer_is_kept_restored_and_sent(void **state)
 {
+    (void)state;
     struct host host;
     uint8_t memory[1024];
     buffer_in_state(&host);
@@ -371,8 +385,9 @@ UNIT_TEST(a_buffer_is_kept_restored_and_sent)
     host_fini(&host);
 }
 
-UNIT_TEST(a_restored_buffer_has_a_timer)
+static void a_restored_buffer_has_a_timer(void **state)
 {
+    (void)state;
     struct host host;
     uint8_t memory[1024];
     buffer_in_state(&host);
@@ -394,8 +409,9 @@ UNIT_TEST(a_restored_buffer_has_a_timer)
     host_fini(&host);
 }
 
-UNIT_TEST(the_end_of_input_leaves_nothing_in_state)
+static void the_end_of_input_leaves_nothing_in_state(void **state)
 {
+    (void)state;
     struct host host;
     buffer_in_state(&host);
     put_many(&host, 0, 2);
@@ -408,8 +424,9 @@ UNIT_TEST(the_end_of_input_leaves_nothing_in_state)
     host_fini(&host);
 }
 
-UNIT_TEST(spoilt_state_fails_the_job)
+static void spoilt_state_fails_the_job(void **state)
 {
+    (void)state;
     struct host host;
     memset(&host, 0, sizeof(host));
     generic_user_init(&user, &generic_idempotent);
@@ -423,8 +440,9 @@ UNIT_TEST(spoilt_state_fails_the_job)
 
 /* Goal: a writer that finds no memory for itself leaves none behind. Method: each of its allocations
  * fails; nothing else may be called then. */
-UNIT_TEST(a_writer_that_cannot_begin_keeps_no_memory)
+static void a_writer_that_cannot_begin_keeps_no_memory(void **state)
 {
+    (void)state;
     generic_user_init(&user, &generic_idempotent);
     for (uint64_t nth = 1; nth <= 2; nth++) {
         struct host host = {.memory = {.fail_at = nth}};
@@ -436,8 +454,9 @@ UNIT_TEST(a_writer_that_cannot_begin_keeps_no_memory)
     }
 }
 
-UNIT_TEST(what_the_user_fails_on_goes_to_the_policy)
+static void what_the_user_fails_on_goes_to_the_policy(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     put(&host, 1, "k", VALUE_FAILS);
@@ -458,8 +477,9 @@ UNIT_TEST(what_the_user_fails_on_goes_to_the_policy)
 }
 
 /* Goal: the buffer's cap counts what is sent and what the policy has, and both make room again. */
-UNIT_TEST(a_full_buffer_holds_records_back)
+static void a_full_buffer_holds_records_back(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     user.options[IDEMPOTENT_OPTION_MAX_BUFFERED_ENTRIES].number = 4;
@@ -478,8 +498,9 @@ UNIT_TEST(a_full_buffer_holds_records_back)
     host_fini(&host);
 }
 
-UNIT_TEST(without_room_a_batch_waits_for_more)
+static void without_room_a_batch_waits_for_more(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     host.send_room = 0;
@@ -491,8 +512,9 @@ UNIT_TEST(without_room_a_batch_waits_for_more)
     host_fini(&host);
 }
 
-UNIT_TEST(closing_cancels_and_gives_back)
+static void closing_cancels_and_gives_back(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 6);
@@ -503,8 +525,9 @@ UNIT_TEST(closing_cancels_and_gives_back)
     host_fini(&host);
 }
 
-UNIT_TEST(a_record_while_a_barrier_drains_is_a_broken_contract)
+static void a_record_while_a_barrier_drains_is_a_broken_contract(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     put_many(&host, 0, 1);
@@ -515,3 +538,28 @@ UNIT_TEST(a_record_while_a_barrier_drains_is_a_broken_contract)
     expect_check_failure(put_many(&host, 1, 1));
     host_fini(&host);
 }
+
+TEST_MAIN(idempotent,
+          TEST(a_full_batch_leaves_at_once_and_one_at_a_time),
+          TEST(an_entry_lingers_for_its_time_only),
+          TEST(entries_without_a_verdict_go_first_again),
+          TEST(a_response_may_reject_more_entries_than_a_step_has_effects),
+          TEST(a_failure_that_passes_pauses_all_sending),
+          TEST(a_request_of_unknown_outcome_is_sent_again),
+          TEST(attempts_that_decide_nothing_are_used_up),
+          TEST(a_definite_error_fails_the_job),
+          TEST(verdicts_of_no_entry_are_ignored),
+          TEST(a_refused_entry_goes_to_the_policy_alone),
+          TEST(a_batch_that_is_refused_whole_goes_one_by_one),
+          TEST(a_batch_holds_each_key_once_when_asked),
+          TEST(a_barrier_drains_and_then_flushes_the_policy),
+          TEST(a_buffer_is_kept_restored_and_sent),
+          TEST(a_restored_buffer_has_a_timer),
+          TEST(the_end_of_input_leaves_nothing_in_state),
+          TEST(spoilt_state_fails_the_job),
+          TEST(a_writer_that_cannot_begin_keeps_no_memory),
+          TEST(what_the_user_fails_on_goes_to_the_policy),
+          TEST(a_full_buffer_holds_records_back),
+          TEST(without_room_a_batch_waits_for_more),
+          TEST(closing_cancels_and_gives_back),
+          TEST(a_record_while_a_barrier_drains_is_a_broken_contract))

@@ -55,8 +55,9 @@ static void assert_refused(struct setting *setting, const char *expected)
     assert_bytes_equal(byte_writer_view(&message), bytes_of_text(expected));
 }
 
-UNIT_TEST(defaults_are_fine)
+static void defaults_are_fine(void **state)
 {
+    (void)state;
     struct setting setting;
     begin(&setting, &generic_transactional);
     assert_fine(&setting);
@@ -66,8 +67,9 @@ UNIT_TEST(defaults_are_fine)
     assert_fine(&setting);
 }
 
-UNIT_TEST(a_number_out_of_its_bounds_is_named)
+static void a_number_out_of_its_bounds_is_named(void **state)
 {
+    (void)state;
     struct setting setting;
     begin(&setting, &generic_transactional);
     setting.options[TRANSACTIONAL_OPTION_MAX_BATCH_ROWS].number = 0;
@@ -81,8 +83,9 @@ UNIT_TEST(a_number_out_of_its_bounds_is_named)
     assert_refused(&setting, "distinct_keys: 2 is not within 0 to 1");
 }
 
-UNIT_TEST(a_text_of_a_wrong_size_or_form_is_named)
+static void a_text_of_a_wrong_size_or_form_is_named(void **state)
 {
+    (void)state;
     struct setting setting;
     begin(&setting, &generic_transactional);
     setting.options[TRANSACTIONAL_OPTION_APPLICATION].text = BYTES_LITERAL("");
@@ -91,8 +94,9 @@ UNIT_TEST(a_text_of_a_wrong_size_or_form_is_named)
     assert_refused(&setting, "application: a text of 1 bytes is not of 1 to 1024 bytes of UTF-8");
 }
 
-UNIT_TEST(a_longest_pause_below_the_first_is_refused)
+static void a_longest_pause_below_the_first_is_refused(void **state)
 {
+    (void)state;
     struct setting setting;
     begin(&setting, &generic_transactional);
     setting.options[TRANSACTIONAL_OPTION_RETRY_MAX_BACKOFF].number = MS(1);
@@ -109,8 +113,9 @@ UNIT_TEST(a_longest_pause_below_the_first_is_refused)
 }
 
 /* Goal: the transactional sink takes part only where its guarantee can hold. */
-UNIT_TEST(a_job_that_breaks_the_guarantee_is_refused)
+static void a_job_that_breaks_the_guarantee_is_refused(void **state)
 {
+    (void)state;
     struct setting setting;
     begin(&setting, &generic_transactional);
     setting.job.policy = SINK_POLICY_DROP;
@@ -130,8 +135,9 @@ UNIT_TEST(a_job_that_breaks_the_guarantee_is_refused)
     assert_fine(&setting);
 }
 
-UNIT_TEST(options_are_read_by_their_meaning)
+static void options_are_read_by_their_meaning(void **state)
 {
+    (void)state;
     struct setting setting;
     struct byte_writer message;
     byte_writer_init(&message, setting.message, sizeof(setting.message));
@@ -157,3 +163,11 @@ UNIT_TEST(options_are_read_by_their_meaning)
     assert_true(idempotent.buffer_in_state);
     assert_false(idempotent.distinct_keys);
 }
+
+TEST_MAIN(generic_options,
+          TEST(defaults_are_fine),
+          TEST(a_number_out_of_its_bounds_is_named),
+          TEST(a_text_of_a_wrong_size_or_form_is_named),
+          TEST(a_longest_pause_below_the_first_is_refused),
+          TEST(a_job_that_breaks_the_guarantee_is_refused),
+          TEST(options_are_read_by_their_meaning))

@@ -96,8 +96,9 @@ static void forget(struct sink_commit_request *requests, uint32_t count)
     }
 }
 
-UNIT_TEST(writer_sends_nothing_and_hands_over_at_the_barrier)
+static void writer_sends_nothing_and_hands_over_at_the_barrier(void **state)
 {
+    (void)state;
     struct sink_commit_request requests[2];
     reset_options();
     stage(requests, 2);
@@ -118,8 +119,9 @@ UNIT_TEST(writer_sends_nothing_and_hands_over_at_the_barrier)
     forget(requests, 2);
 }
 
-UNIT_TEST(writer_fails_on_what_the_serializer_gives)
+static void writer_fails_on_what_the_serializer_gives(void **state)
 {
+    (void)state;
     static const struct {
         const char *value;
         const char *part;
@@ -135,8 +137,9 @@ UNIT_TEST(writer_fails_on_what_the_serializer_gives)
 }
 
 /* Goal: a commit returns when all is stored, in a window, and not before. */
-UNIT_TEST(commit_returns_when_all_are_stored)
+static void commit_returns_when_all_are_stored(void **state)
 {
+    (void)state;
     struct sink_commit_request requests[7];
     reset_options();
     set_option(GENERIC_OPTION_MAX_IN_FLIGHT, 3);
@@ -158,8 +161,9 @@ UNIT_TEST(commit_returns_when_all_are_stored)
 }
 
 /* Goal: what may or may not be stored is put again, and an answer of the attempt before is nothing. */
-UNIT_TEST(an_unknown_outcome_is_put_again)
+static void an_unknown_outcome_is_put_again(void **state)
 {
+    (void)state;
     struct sink_commit_request requests[1];
     reset_options();
     stage(requests, 1);
@@ -194,8 +198,9 @@ static void refuse(struct host *host, uint32_t send, enum port_code code)
     host_step(host, &event);
 }
 
-UNIT_TEST(a_put_that_cannot_be_stored_fails_the_commit)
+static void a_put_that_cannot_be_stored_fails_the_commit(void **state)
 {
+    (void)state;
     struct sink_commit_request requests[2];
     reset_options();
     set_option(GENERIC_OPTION_RETRY_MAX_ATTEMPTS, 2);
@@ -219,8 +224,9 @@ UNIT_TEST(a_put_that_cannot_be_stored_fails_the_commit)
 
 /* Goal: nothing is sent of a list with an envelope that no writer made. Method: every cut and every
  * changed byte of the second one, but for its identity, which is any. */
-UNIT_TEST(damaged_envelopes_are_refused)
+static void damaged_envelopes_are_refused(void **state)
 {
+    (void)state;
     struct sink_commit_request requests[2];
     reset_options();
     stage(requests, 2);
@@ -249,8 +255,9 @@ UNIT_TEST(damaged_envelopes_are_refused)
 }
 
 /* Goal: a close at any moment is answered at once, and nothing leaks. */
-UNIT_TEST(a_close_is_answered_at_any_moment)
+static void a_close_is_answered_at_any_moment(void **state)
 {
+    (void)state;
     struct sink_commit_request requests[3];
     reset_options();
     stage(requests, 3);
@@ -275,8 +282,9 @@ UNIT_TEST(a_close_is_answered_at_any_moment)
 }
 
 /* Goal: without checkpoints nothing would ever be put. */
-UNIT_TEST(a_job_without_checkpoints_is_refused)
+static void a_job_without_checkpoints_is_refused(void **state)
 {
+    (void)state;
     uint8_t text[128];
     struct byte_writer message;
     byte_writer_init(&message, text, sizeof(text));
@@ -285,3 +293,13 @@ UNIT_TEST(a_job_without_checkpoints_is_refused)
     assert_int_equal(generic_staged.validate(options, &off, &message), ERR_INVALID);
     assert_true(message.size > 0);
 }
+
+TEST_MAIN(staged,
+          TEST(writer_sends_nothing_and_hands_over_at_the_barrier),
+          TEST(writer_fails_on_what_the_serializer_gives),
+          TEST(commit_returns_when_all_are_stored),
+          TEST(an_unknown_outcome_is_put_again),
+          TEST(a_put_that_cannot_be_stored_fails_the_commit),
+          TEST(damaged_envelopes_are_refused),
+          TEST(a_close_is_answered_at_any_moment),
+          TEST(a_job_without_checkpoints_is_refused))

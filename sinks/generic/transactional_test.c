@@ -74,8 +74,9 @@ static struct unit_frame handed_over(const struct host *host)
     return staged;
 }
 
-UNIT_TEST(a_row_is_staged_at_once_and_others_wait_for_its_answer)
+static void a_row_is_staged_at_once_and_others_wait_for_its_answer(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -92,8 +93,9 @@ UNIT_TEST(a_row_is_staged_at_once_and_others_wait_for_its_answer)
     host_fini(&host);
 }
 
-UNIT_TEST(a_barrier_waits_for_all_rows_and_hands_the_unit_over)
+static void a_barrier_waits_for_all_rows_and_hands_the_unit_over(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -112,8 +114,9 @@ UNIT_TEST(a_barrier_waits_for_all_rows_and_hands_the_unit_over)
 }
 
 /* Goal: no committable without rows: there is nothing that it could name. */
-UNIT_TEST(an_empty_interval_hands_nothing_over)
+static void an_empty_interval_hands_nothing_over(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", VALUE_SKIPPED);
@@ -125,8 +128,9 @@ UNIT_TEST(an_empty_interval_hands_nothing_over)
     host_fini(&host);
 }
 
-UNIT_TEST(each_interval_has_a_unit_of_its_own)
+static void each_interval_has_a_unit_of_its_own(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     char first[UNIT_NAME_SIZE];
@@ -144,8 +148,9 @@ UNIT_TEST(each_interval_has_a_unit_of_its_own)
 }
 
 /* Goal: what ends the input carries the number of a checkpoint that may come, not the largest one. */
-UNIT_TEST(the_end_of_input_has_a_real_sequence)
+static void the_end_of_input_has_a_real_sequence(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     host_barrier(&host, 7);
@@ -162,8 +167,9 @@ UNIT_TEST(the_end_of_input_has_a_real_sequence)
 
 /* Goal: an unknown outcome is asked for again with the same rows at the same offset. Method: a timeout
  * with rows that came since; the table has had it. */
-UNIT_TEST(a_batch_of_unknown_outcome_is_sent_again_as_it_was)
+static void a_batch_of_unknown_outcome_is_sent_again_as_it_was(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -182,8 +188,9 @@ UNIT_TEST(a_batch_of_unknown_outcome_is_sent_again_as_it_was)
     host_fini(&host);
 }
 
-UNIT_TEST(attempts_are_used_up)
+static void attempts_are_used_up(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -198,8 +205,9 @@ UNIT_TEST(attempts_are_used_up)
 }
 
 /* Goal: a success gives the next batch its whole budget. */
-UNIT_TEST(a_success_forgets_failures)
+static void a_success_forgets_failures(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     user.options[TRANSACTIONAL_OPTION_RETRY_MAX_ATTEMPTS].number = 2;
@@ -215,8 +223,9 @@ UNIT_TEST(a_success_forgets_failures)
     host_fini(&host);
 }
 
-UNIT_TEST(a_unit_that_is_gone_fails_the_job)
+static void a_unit_that_is_gone_fails_the_job(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -227,8 +236,9 @@ UNIT_TEST(a_unit_that_is_gone_fails_the_job)
     host_fini(&host);
 }
 
-UNIT_TEST(foreign_rows_in_the_unit_fail_the_job)
+static void foreign_rows_in_the_unit_fail_the_job(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -237,8 +247,9 @@ UNIT_TEST(foreign_rows_in_the_unit_fail_the_job)
     host_fini(&host);
 }
 
-UNIT_TEST(a_full_buffer_holds_records_back)
+static void a_full_buffer_holds_records_back(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     user.options[TRANSACTIONAL_OPTION_MAX_BUFFERED_ROWS].number = 2;
@@ -253,8 +264,9 @@ UNIT_TEST(a_full_buffer_holds_records_back)
     host_fini(&host);
 }
 
-UNIT_TEST(a_batch_has_its_limit)
+static void a_batch_has_its_limit(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     user.options[TRANSACTIONAL_OPTION_MAX_BATCH_ROWS].number = 2;
@@ -270,8 +282,9 @@ UNIT_TEST(a_batch_has_its_limit)
     host_fini(&host);
 }
 
-UNIT_TEST(without_room_rows_wait_for_more)
+static void without_room_rows_wait_for_more(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     host.send_room = 0;
@@ -284,8 +297,9 @@ UNIT_TEST(without_room_rows_wait_for_more)
     host_fini(&host);
 }
 
-UNIT_TEST(the_users_failure_and_restored_state_fail_the_job)
+static void the_users_failure_and_restored_state_fail_the_job(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", VALUE_FAILS);
@@ -300,8 +314,9 @@ UNIT_TEST(the_users_failure_and_restored_state_fail_the_job)
     host_fini(&host);
 }
 
-UNIT_TEST(closing_a_writer_cancels_and_gives_back)
+static void closing_a_writer_cancels_and_gives_back(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     host_record(&host, 1, "k", "one");
@@ -314,8 +329,9 @@ UNIT_TEST(closing_a_writer_cancels_and_gives_back)
     host_fini(&host);
 }
 
-UNIT_TEST(notices_change_nothing_and_a_record_while_held_is_a_broken_contract)
+static void notices_change_nothing_and_a_record_while_held_is_a_broken_contract(void **state)
 {
+    (void)state;
     struct host host;
     begin_writer(&host);
     const uint64_t before = host.half->digest(host.state);
@@ -393,8 +409,9 @@ static void read_ok(struct host *host, uint32_t send, uint32_t first, uint32_t c
     host_answer_ok(host, send, &result);
 }
 
-UNIT_TEST(a_commit_is_one_conditional_request_of_all_units)
+static void a_commit_is_one_conditional_request_of_all_units(void **state)
 {
+    (void)state;
     struct host host;
     begin_commit(&host, 3);
     struct generic_request request = generic_request_of(&host, 0);
@@ -414,8 +431,9 @@ UNIT_TEST(a_commit_is_one_conditional_request_of_all_units)
     host_fini(&host);
 }
 
-UNIT_TEST(units_are_discarded_behind_the_commit_and_nobody_waits)
+static void units_are_discarded_behind_the_commit_and_nobody_waits(void **state)
 {
+    (void)state;
     struct host host;
     begin_commit(&host, 2);
     committed_ok(&host, 0);
@@ -433,8 +451,9 @@ UNIT_TEST(units_are_discarded_behind_the_commit_and_nobody_waits)
 
 /* Goal: clean-up never piles up, and never holds a commit. Method: commits whose discards stay open, and
  * one without room. */
-UNIT_TEST(one_discard_is_open_at_a_time)
+static void one_discard_is_open_at_a_time(void **state)
 {
+    (void)state;
     struct host host;
     begin_commit(&host, 1);
     committed_ok(&host, 0);
@@ -450,8 +469,9 @@ UNIT_TEST(one_discard_is_open_at_a_time)
     host_fini(&host);
 }
 
-UNIT_TEST(an_unknown_outcome_is_asked_for_again)
+static void an_unknown_outcome_is_asked_for_again(void **state)
 {
+    (void)state;
     struct host host;
     begin_commit(&host, 2);
     host_answer_code(&host, 0, PORT_DEADLINE_EXCEEDED);
@@ -468,8 +488,9 @@ UNIT_TEST(an_unknown_outcome_is_asked_for_again)
 }
 
 /* Goal: what is committed is signalled, what is not is committed. Method: two of three are known. */
-UNIT_TEST(only_what_is_known_is_signalled)
+static void only_what_is_known_is_signalled(void **state)
 {
+    (void)state;
     struct host host;
     begin_commit(&host, 3);
     refuse(&host, 0, PORT_ALREADY_EXISTS);
@@ -494,8 +515,9 @@ UNIT_TEST(only_what_is_known_is_signalled)
 }
 
 /* Goal: each committable has a signal of its own, whatever its unit. Method: two name the same one. */
-UNIT_TEST(a_unit_that_is_named_twice_is_signalled_for_both)
+static void a_unit_that_is_named_twice_is_signalled_for_both(void **state)
 {
+    (void)state;
     struct host host;
     make_requests(2);
     generic_user_init(&user, &generic_transactional);
@@ -512,8 +534,9 @@ UNIT_TEST(a_unit_that_is_named_twice_is_signalled_for_both)
 }
 
 /* Goal: more units than one step has space to signal are signalled all the same, each once. */
-UNIT_TEST(many_units_are_signalled_in_turns)
+static void many_units_are_signalled_in_turns(void **state)
 {
+    (void)state;
     struct host host;
     begin_commit(&host, REQUESTS_MAX);
     uint32_t next = 0;
@@ -530,8 +553,9 @@ UNIT_TEST(many_units_are_signalled_in_turns)
     host_fini(&host);
 }
 
-UNIT_TEST(a_table_that_contradicts_itself_fails_the_job)
+static void a_table_that_contradicts_itself_fails_the_job(void **state)
 {
+    (void)state;
     struct host host;
     begin_commit(&host, 1);
     refuse(&host, 0, PORT_ALREADY_EXISTS);
@@ -541,8 +565,9 @@ UNIT_TEST(a_table_that_contradicts_itself_fails_the_job)
     host_fini(&host);
 }
 
-UNIT_TEST(a_read_is_tried_again)
+static void a_read_is_tried_again(void **state)
 {
+    (void)state;
     struct host host;
     begin_commit(&host, 1);
     refuse(&host, 0, PORT_ALREADY_EXISTS);
@@ -559,8 +584,9 @@ UNIT_TEST(a_read_is_tried_again)
 }
 
 /* Goal: a unit that expired is a loss that is said, once: neither success nor a reason to try again. */
-UNIT_TEST(a_unit_that_is_gone_is_a_loss)
+static void a_unit_that_is_gone_is_a_loss(void **state)
 {
+    (void)state;
     struct host host;
     begin_commit(&host, 2);
     refuse(&host, 0, PORT_NOT_FOUND);
@@ -571,8 +597,9 @@ UNIT_TEST(a_unit_that_is_gone_is_a_loss)
     host_fini(&host);
 }
 
-UNIT_TEST(a_definite_error_fails_and_attempts_are_counted)
+static void a_definite_error_fails_and_attempts_are_counted(void **state)
 {
+    (void)state;
     struct host host;
     begin_commit(&host, 1);
     refuse(&host, 0, PORT_PERMISSION_DENIED);
@@ -588,8 +615,9 @@ UNIT_TEST(a_definite_error_fails_and_attempts_are_counted)
     host_fini(&host);
 }
 
-UNIT_TEST(spoilt_committables_fail_before_anything_is_sent)
+static void spoilt_committables_fail_before_anything_is_sent(void **state)
 {
+    (void)state;
     struct host host;
     generic_user_init(&user, &generic_transactional);
     generic_open(&host, &user, &transactional_committer_half);
@@ -601,8 +629,9 @@ UNIT_TEST(spoilt_committables_fail_before_anything_is_sent)
     host_fini(&host);
 }
 
-UNIT_TEST(closing_a_committer_cancels_what_is_open)
+static void closing_a_committer_cancels_what_is_open(void **state)
 {
+    (void)state;
     struct host host;
     begin_commit(&host, 1);
     committed_ok(&host, 0);
@@ -613,16 +642,18 @@ UNIT_TEST(closing_a_committer_cancels_what_is_open)
     host_fini(&host);
 }
 
-UNIT_TEST(a_second_commit_at_once_is_a_broken_contract)
+static void a_second_commit_at_once_is_a_broken_contract(void **state)
 {
+    (void)state;
     struct host host;
     begin_commit(&host, 1);
     expect_check_failure(host_commit(&host, requests, 1));
     host_fini(&host);
 }
 
-UNIT_TEST(the_digest_tells_states_apart)
+static void the_digest_tells_states_apart(void **state)
 {
+    (void)state;
     struct host one;
     struct host other;
     begin_commit(&one, 1);
@@ -635,3 +666,36 @@ UNIT_TEST(the_digest_tells_states_apart)
     host_fini(&one);
     host_fini(&other);
 }
+
+TEST_MAIN(transactional,
+          TEST(a_row_is_staged_at_once_and_others_wait_for_its_answer),
+          TEST(a_barrier_waits_for_all_rows_and_hands_the_unit_over),
+          TEST(an_empty_interval_hands_nothing_over),
+          TEST(each_interval_has_a_unit_of_its_own),
+          TEST(the_end_of_input_has_a_real_sequence),
+          TEST(a_batch_of_unknown_outcome_is_sent_again_as_it_was),
+          TEST(attempts_are_used_up),
+          TEST(a_success_forgets_failures),
+          TEST(a_unit_that_is_gone_fails_the_job),
+          TEST(foreign_rows_in_the_unit_fail_the_job),
+          TEST(a_full_buffer_holds_records_back),
+          TEST(a_batch_has_its_limit),
+          TEST(without_room_rows_wait_for_more),
+          TEST(the_users_failure_and_restored_state_fail_the_job),
+          TEST(closing_a_writer_cancels_and_gives_back),
+          TEST(notices_change_nothing_and_a_record_while_held_is_a_broken_contract),
+          TEST(a_commit_is_one_conditional_request_of_all_units),
+          TEST(units_are_discarded_behind_the_commit_and_nobody_waits),
+          TEST(one_discard_is_open_at_a_time),
+          TEST(an_unknown_outcome_is_asked_for_again),
+          TEST(only_what_is_known_is_signalled),
+          TEST(a_unit_that_is_named_twice_is_signalled_for_both),
+          TEST(many_units_are_signalled_in_turns),
+          TEST(a_table_that_contradicts_itself_fails_the_job),
+          TEST(a_read_is_tried_again),
+          TEST(a_unit_that_is_gone_is_a_loss),
+          TEST(a_definite_error_fails_and_attempts_are_counted),
+          TEST(spoilt_committables_fail_before_anything_is_sent),
+          TEST(closing_a_committer_cancels_what_is_open),
+          TEST(a_second_commit_at_once_is_a_broken_contract),
+          TEST(the_digest_tells_states_apart))

@@ -29,8 +29,9 @@ static void hand(struct host *host, uint64_t token, const char *payload)
     host_step(host, &event);
 }
 
-UNIT_TEST(fail_fails_with_the_records_reason)
+static void fail_fails_with_the_records_reason(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, &policy_fail_half);
     host_simple(&host, SINK_EVENT_FLUSH);
@@ -45,8 +46,9 @@ UNIT_TEST(fail_fails_with_the_records_reason)
     host_fini(&host);
 }
 
-UNIT_TEST(drop_drops)
+static void drop_drops(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, &policy_drop_half);
     hand(&host, 7, "p");
@@ -77,8 +79,9 @@ static void assert_letter(struct host *host, uint32_t send, struct bytes value)
     allocator_give(&host->allocator, found, size);
 }
 
-UNIT_TEST(a_dead_letter_says_what_the_record_was)
+static void a_dead_letter_says_what_the_record_was(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     hand(&host, 7, "payload");
@@ -89,8 +92,9 @@ UNIT_TEST(a_dead_letter_says_what_the_record_was)
     host_fini(&host);
 }
 
-UNIT_TEST(flushed_comes_only_when_every_letter_is_stored)
+static void flushed_comes_only_when_every_letter_is_stored(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     const struct generic_put_result stored = {.sequence = 1};
@@ -113,8 +117,9 @@ UNIT_TEST(flushed_comes_only_when_every_letter_is_stored)
     host_fini(&host);
 }
 
-UNIT_TEST(a_letter_that_cannot_be_stored_fails_the_job)
+static void a_letter_that_cannot_be_stored_fails_the_job(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     hand(&host, 1, "a");
@@ -140,8 +145,9 @@ UNIT_TEST(a_letter_that_cannot_be_stored_fails_the_job)
 }
 
 /* Goal: who has failed cancels what is open when it closes, and nothing else. */
-UNIT_TEST(an_answer_after_a_failure_is_not_cancelled)
+static void an_answer_after_a_failure_is_not_cancelled(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     hand(&host, 1, "a");
@@ -158,8 +164,9 @@ UNIT_TEST(an_answer_after_a_failure_is_not_cancelled)
     host_fini(&host);
 }
 
-UNIT_TEST(a_flush_has_a_bound)
+static void a_flush_has_a_bound(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     hand(&host, 1, "a");
@@ -171,8 +178,9 @@ UNIT_TEST(a_flush_has_a_bound)
     host_fini(&host);
 }
 
-UNIT_TEST(a_full_window_holds_the_verdict_back)
+static void a_full_window_holds_the_verdict_back(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     for (uint64_t i = 0; i < 1001; i++) {
@@ -192,8 +200,9 @@ UNIT_TEST(a_full_window_holds_the_verdict_back)
     host_fini(&host);
 }
 
-UNIT_TEST(a_letter_without_room_waits)
+static void a_letter_without_room_waits(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, &policy_dead_letter_half);
     host.send_room = 0;
@@ -234,8 +243,9 @@ static bool story(struct host *host)
     return !host->failed;
 }
 
-UNIT_TEST(an_allocator_at_its_limit_fails_the_policy_and_leaks_nothing)
+static void an_allocator_at_its_limit_fails_the_policy_and_leaks_nothing(void **state)
 {
+    (void)state;
     bool done = false;
     for (uint64_t n = 1; !done; n++) {
         struct host host;
@@ -252,8 +262,9 @@ UNIT_TEST(an_allocator_at_its_limit_fails_the_policy_and_leaks_nothing)
     }
 }
 
-UNIT_TEST(close_drops_letters_that_wait_and_broken_contracts_are_checks)
+static void close_drops_letters_that_wait_and_broken_contracts_are_checks(void **state)
 {
+    (void)state;
     static const struct sink_half *const halves[] = {
         &policy_fail_half, &policy_drop_half, &policy_dead_letter_half};
     for (size_t i = 0; i < ARRAY_COUNT(halves); i++) {
@@ -276,3 +287,16 @@ UNIT_TEST(close_drops_letters_that_wait_and_broken_contracts_are_checks)
     assert_int_equal(host.effects.count, 0);
     host_fini(&host);
 }
+
+TEST_MAIN(policy,
+          TEST(fail_fails_with_the_records_reason),
+          TEST(drop_drops),
+          TEST(a_dead_letter_says_what_the_record_was),
+          TEST(flushed_comes_only_when_every_letter_is_stored),
+          TEST(a_letter_that_cannot_be_stored_fails_the_job),
+          TEST(an_answer_after_a_failure_is_not_cancelled),
+          TEST(a_flush_has_a_bound),
+          TEST(a_full_window_holds_the_verdict_back),
+          TEST(a_letter_without_room_waits),
+          TEST(an_allocator_at_its_limit_fails_the_policy_and_leaks_nothing),
+          TEST(close_drops_letters_that_wait_and_broken_contracts_are_checks))

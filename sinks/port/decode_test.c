@@ -120,8 +120,9 @@ recode(const struct port_message *message, struct bytes input, struct byte_write
         .data = (uint8_t[INPUT_MAX]){0}, .capacity = INPUT_MAX                                     \
     }
 
-UNIT_TEST(parsing_follows_the_protobuf_rules)
+static void parsing_follows_the_protobuf_rules(void **state)
 {
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct byte_writer input = WRITER();
         struct byte_writer output = WRITER();
@@ -137,8 +138,9 @@ UNIT_TEST(parsing_follows_the_protobuf_rules)
 }
 
 /* Method: seeded concatenations of the cases, half of them with one byte changed. */
-UNIT_TEST(the_canonical_form_is_a_fixed_point)
+static void the_canonical_form_is_a_fixed_point(void **state)
 {
+    (void)state;
     uint32_t accepted = 0;
     for (uint64_t seed = 1; seed <= 10000; seed++) {
         struct byte_writer input = WRITER();
@@ -158,8 +160,9 @@ UNIT_TEST(the_canonical_form_is_a_fixed_point)
     assert_in_range(accepted, 1000, 9000);
 }
 
-UNIT_TEST(nesting_is_bounded)
+static void nesting_is_bounded(void **state)
 {
+    (void)state;
     for (uint32_t depth = PORT_NESTING_MAX; depth <= PORT_NESTING_MAX + 1; depth++) {
         struct byte_writer input = WRITER();
         struct byte_writer output = WRITER();
@@ -171,3 +174,8 @@ UNIT_TEST(nesting_is_bounded)
                          depth == PORT_NESTING_MAX);
     }
 }
+
+TEST_MAIN(decode,
+          TEST(parsing_follows_the_protobuf_rules),
+          TEST(the_canonical_form_is_a_fixed_point),
+          TEST(nesting_is_bounded))

@@ -73,8 +73,9 @@ static struct bytes encode(const struct every *value, uint8_t *data, size_t capa
     return byte_writer_view(&writer);
 }
 
-UNIT_TEST(the_canonical_form_is_protobufs)
+static void the_canonical_form_is_protobufs(void **state)
 {
+    (void)state;
     uint8_t data[256];
     static const uint8_t expected[] = {
         0x08, 0x01,                                                                   /* 1: true */
@@ -97,8 +98,9 @@ UNIT_TEST(the_canonical_form_is_protobufs)
     assert_int_equal(encode(&empty, data, sizeof(data)).size, 0);
 }
 
-UNIT_TEST(what_is_encoded_is_decoded)
+static void what_is_encoded_is_decoded(void **state)
 {
+    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     uint8_t data[256];
@@ -120,8 +122,9 @@ UNIT_TEST(what_is_encoded_is_decoded)
     assert_int_equal(memory.live, 0);
 }
 
-UNIT_TEST(a_view_points_into_its_source)
+static void a_view_points_into_its_source(void **state)
 {
+    (void)state;
     uint8_t data[256];
     uint64_t block[160];
     size_t size = 0;
@@ -144,8 +147,9 @@ UNIT_TEST(a_view_points_into_its_source)
     assert_int_equal(port_view_size(&every_message, BYTES_LITERAL("\x07"), &size), ERR_INVALID);
 }
 
-UNIT_TEST(a_clone_is_equal_and_independent_and_fits_exactly)
+static void a_clone_is_equal_and_independent_and_fits_exactly(void **state)
 {
+    (void)state;
     uint64_t block[200];
     const size_t size = port_clone_size(&every_message, &full);
     assert_true(size <= sizeof(block));
@@ -161,8 +165,9 @@ UNIT_TEST(a_clone_is_equal_and_independent_and_fits_exactly)
 }
 
 /* Goal: what was digested once is recognised by every later build. Method: a number that was kept. */
-UNIT_TEST(the_digest_of_a_clone_is_that_of_its_clone_and_stays)
+static void the_digest_of_a_clone_is_that_of_its_clone_and_stays(void **state)
 {
+    (void)state;
     uint64_t block[200];
     uint64_t other[200];
     uint64_t digest = 0;
@@ -210,8 +215,9 @@ static uint64_t digest_of_clone(const struct every *value)
     return digest;
 }
 
-UNIT_TEST(every_difference_is_seen)
+static void every_difference_is_seen(void **state)
 {
+    (void)state;
     static const struct bytes other_words[] = {
         {NULL, 0}, {(const uint8_t *)"a", 1}, {(const uint8_t *)"bc", 2}};
     struct every variants[16];
@@ -247,8 +253,9 @@ static enum err decode_only(struct bytes source)
     return err;
 }
 
-UNIT_TEST(malformed_bytes_are_refused)
+static void malformed_bytes_are_refused(void **state)
 {
+    (void)state;
     const struct {
         struct bytes source;
         enum err err;
@@ -285,8 +292,9 @@ UNIT_TEST(malformed_bytes_are_refused)
     }
 }
 
-UNIT_TEST(every_cut_and_every_flip_is_decoded_or_refused)
+static void every_cut_and_every_flip_is_decoded_or_refused(void **state)
 {
+    (void)state;
     uint8_t data[256];
     const struct bytes bytes = encode(&full, data, sizeof(data));
     for (size_t cut = 0; cut < bytes.size; cut++) {
@@ -306,8 +314,9 @@ UNIT_TEST(every_cut_and_every_flip_is_decoded_or_refused)
     }
 }
 
-UNIT_TEST(the_allocators_limit_is_an_error)
+static void the_allocators_limit_is_an_error(void **state)
 {
+    (void)state;
     struct test_memory memory = {.fail_at = 1};
     const struct allocator allocator = test_allocator(&memory);
     void *value = NULL;
@@ -317,8 +326,9 @@ UNIT_TEST(the_allocators_limit_is_an_error)
         ERR_LIMIT);
 }
 
-UNIT_TEST(services_number_their_methods_in_order)
+static void services_number_their_methods_in_order(void **state)
 {
+    (void)state;
     const struct port_service *const services[] = {
         &cloudtasks_service, &generic_service, &table_service, &keyed_service};
     for (size_t i = 0; i < ARRAY_COUNT(services); i++) {
@@ -356,8 +366,9 @@ static uint32_t next_level(const struct port_message **level, uint32_t count)
 }
 
 /* Goal: the frames of a walk suffice. Method: level by level, the messages of a request are used up. */
-UNIT_TEST(messages_nest_no_deeper_than_a_walk_goes)
+static void messages_nest_no_deeper_than_a_walk_goes(void **state)
 {
+    (void)state;
     const struct port_service *const services[] = {
         &cloudtasks_service, &generic_service, &table_service, &keyed_service};
     for (size_t i = 0; i < ARRAY_COUNT(services); i++) {
@@ -373,8 +384,9 @@ UNIT_TEST(messages_nest_no_deeper_than_a_walk_goes)
     }
 }
 
-UNIT_TEST(codes_have_names_and_http_statuses_map)
+static void codes_have_names_and_http_statuses_map(void **state)
 {
+    (void)state;
     assert_string_equal(port_code_name(PORT_UNAVAILABLE), "UNAVAILABLE");
     assert_string_equal(port_code_name(PORT_UNAUTHENTICATED), "UNAUTHENTICATED");
     assert_string_equal(port_code_name(PORT_CODE_COUNT), "?");
@@ -403,8 +415,9 @@ UNIT_TEST(codes_have_names_and_http_statuses_map)
     }
 }
 
-UNIT_TEST(a_chain_is_read_from_the_outside_in)
+static void a_chain_is_read_from_the_outside_in(void **state)
 {
+    (void)state;
     struct port_status status = port_status_grpc(PORT_OK);
     assert_int_equal(status.count, 0);
     assert_int_equal(port_status_first(&status), PORT_CODE_NONE);
@@ -422,3 +435,18 @@ UNIT_TEST(a_chain_is_read_from_the_outside_in)
     assert_int_equal(status.count, PORT_CHAIN_MAX);
     assert_false(port_status_any(&status, PORT_CODE_BIT(PORT_NOT_FOUND)));
 }
+
+TEST_MAIN(port,
+          TEST(the_canonical_form_is_protobufs),
+          TEST(what_is_encoded_is_decoded),
+          TEST(a_view_points_into_its_source),
+          TEST(a_clone_is_equal_and_independent_and_fits_exactly),
+          TEST(the_digest_of_a_clone_is_that_of_its_clone_and_stays),
+          TEST(every_difference_is_seen),
+          TEST(malformed_bytes_are_refused),
+          TEST(every_cut_and_every_flip_is_decoded_or_refused),
+          TEST(the_allocators_limit_is_an_error),
+          TEST(services_number_their_methods_in_order),
+          TEST(messages_nest_no_deeper_than_a_walk_goes),
+          TEST(codes_have_names_and_http_statuses_map),
+          TEST(a_chain_is_read_from_the_outside_in))

@@ -97,8 +97,9 @@ static bool compare(const struct port_message *fast, struct bytes wire)
     return true;
 }
 
-UNIT_TEST(unrolled_code_agrees_with_the_table)
+static void unrolled_code_agrees_with_the_table(void **state)
 {
+    (void)state;
     uint64_t seed = 1;
     uint32_t valid = 0;
     for (uint32_t i = 0; i < 14000; i++) {
@@ -118,3 +119,5 @@ UNIT_TEST(unrolled_code_agrees_with_the_table)
     }
     assert_in_range(valid, 10000, 13999);
 }
+
+TEST_MAIN(port_unrolled, TEST(unrolled_code_agrees_with_the_table))

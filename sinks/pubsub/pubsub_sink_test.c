@@ -71,8 +71,9 @@ static nanos fail_in_outage(struct host *host)
     return host->now.monotonic - from;
 }
 
-UNIT_TEST(a_wait_ends_after_progress_timeout_without_progress)
+static void a_wait_ends_after_progress_timeout_without_progress(void **state)
 {
+    (void)state;
     struct fixture f = {0};
     struct host *host = start(&f, PUBSUB_OPTION_ORDERING, 1);
     host_record(host, 1, "t", KEYED);
@@ -88,8 +89,9 @@ UNIT_TEST(a_wait_ends_after_progress_timeout_without_progress)
     host_fini(host);
 }
 
-UNIT_TEST(only_consecutive_rejections_fail_the_job)
+static void only_consecutive_rejections_fail_the_job(void **state)
 {
+    (void)state;
     struct fixture f = {0};
     struct host *host = start(&f, PUBSUB_OPTION_REJECTIONS, 2);
     for (uint64_t token = 1; token <= 4; token++) {
@@ -104,8 +106,9 @@ UNIT_TEST(only_consecutive_rejections_fail_the_job)
     host_fini(host);
 }
 
-UNIT_TEST(a_publisher_is_evicted_only_when_it_is_idle)
+static void a_publisher_is_evicted_only_when_it_is_idle(void **state)
 {
+    (void)state;
     struct fixture f = {0};
     struct host *host = start(&f, PUBSUB_OPTION_PUBLISHERS, 1);
     host_record(host, 1, "a", PLAIN);
@@ -122,8 +125,9 @@ UNIT_TEST(a_publisher_is_evicted_only_when_it_is_idle)
     host_fini(host);
 }
 
-UNIT_TEST(a_topic_that_stays_missing_is_named)
+static void a_topic_that_stays_missing_is_named(void **state)
 {
+    (void)state;
     struct fixture f = {0};
     struct host *host = start(&f, PUBSUB_OPTION_RECOVERY_ATTEMPTS, 1);
     host_record(host, 1, "orders", PLAIN);
@@ -135,8 +139,9 @@ UNIT_TEST(a_topic_that_stays_missing_is_named)
     host_fini(host);
 }
 
-UNIT_TEST(ordering_is_not_mixed_with_what_would_break_it)
+static void ordering_is_not_mixed_with_what_would_break_it(void **state)
 {
+    (void)state;
     struct fixture f = {0};
     struct host *host = start(&f, PUBSUB_OPTION_RETRY_TOTAL, SECONDS(5));
     struct byte_writer message;
@@ -151,8 +156,9 @@ UNIT_TEST(ordering_is_not_mixed_with_what_would_break_it)
     host_fini(host);
 }
 
-UNIT_TEST(any_protobuf_encoding_is_taken_and_ids_are_counted)
+static void any_protobuf_encoding_is_taken_and_ids_are_counted(void **state)
 {
+    (void)state;
     struct fixture f = {0};
     struct host *host = start(&f, PUBSUB_OPTION_EVENT_ID, PUBSUB_ID_NONE);
     host_record(host, 1, "t", "\n\5x");
@@ -165,8 +171,9 @@ UNIT_TEST(any_protobuf_encoding_is_taken_and_ids_are_counted)
     host_fini(host);
 }
 
-UNIT_TEST(a_dead_letter_is_valid_and_its_flush_is_bounded)
+static void a_dead_letter_is_valid_and_its_flush_is_bounded(void **state)
 {
+    (void)state;
     const struct sink_option_value options[PUBSUB_DEAD_LETTER_OPTION_COUNT] = {
         [PUBSUB_DEAD_LETTER_TIMEOUT] = {.number = SECONDS(60)}};
     uint8_t euros[1500];
@@ -193,3 +200,12 @@ UNIT_TEST(a_dead_letter_is_valid_and_its_flush_is_bounded)
     assert_int_equal(host.counts[SINK_EFFECT_POLICY_DROPPED], 0);
     host_fini(&host);
 }
+
+TEST_MAIN(pubsub_sink,
+          TEST(a_wait_ends_after_progress_timeout_without_progress),
+          TEST(only_consecutive_rejections_fail_the_job),
+          TEST(a_publisher_is_evicted_only_when_it_is_idle),
+          TEST(a_topic_that_stays_missing_is_named),
+          TEST(ordering_is_not_mixed_with_what_would_break_it),
+          TEST(any_protobuf_encoding_is_taken_and_ids_are_counted),
+          TEST(a_dead_letter_is_valid_and_its_flush_is_bounded))

@@ -120,8 +120,9 @@ static void assert_request(struct fixture *f, const char *expected, uint32_t wri
     respond(f, NULL, PORT_OK);
 }
 
-UNIT_TEST(one_row_is_recognised_in_any_spelling)
+static void one_row_is_recognised_in_any_spelling(void **state)
 {
+    (void)state;
     struct fixture *f = start(&spanner_table_sink, SPANNER_OPTION_PER_KEY, 1);
     give(f, SINK_INSERT, "insert T a,b 7,1.0");
     give(f, SINK_DELETE, "insert t v,B,A x,1.00,007");
@@ -134,8 +135,9 @@ UNIT_TEST(one_row_is_recognised_in_any_spelling)
     finish(f);
 }
 
-UNIT_TEST(a_range_or_an_unknown_table_is_sent_alone)
+static void a_range_or_an_unknown_table_is_sent_alone(void **state)
 {
+    (void)state;
     struct fixture *f = start(&spanner_batch_write_sink, SPANNER_OPTION_PER_KEY, 1);
     give(f, SINK_INSERT, "insert t a,b 1,1");
     give(f, SINK_INSERT, "delete t");
@@ -154,8 +156,9 @@ UNIT_TEST(a_range_or_an_unknown_table_is_sent_alone)
     finish(f);
 }
 
-UNIT_TEST(index_entries_count_and_only_undecided_groups_are_resent)
+static void index_entries_count_and_only_undecided_groups_are_resent(void **state)
 {
+    (void)state;
     struct fixture *f = start(&spanner_batch_write_sink, SPANNER_OPTION_BATCH_CELLS, 9);
     give(f, SINK_INSERT, "insert t a,b,v 1,1,x");
     give(f, SINK_INSERT, "delete t 2,2");
@@ -165,8 +168,9 @@ UNIT_TEST(index_entries_count_and_only_undecided_groups_are_resent)
     finish(f);
 }
 
-UNIT_TEST(an_invalid_request_rejects_no_record)
+static void an_invalid_request_rejects_no_record(void **state)
 {
+    (void)state;
     struct fixture *f = start(&spanner_batch_write_sink, SPANNER_OPTION_BATCH_MUTATIONS, 1);
     give(f, SINK_INSERT, "insert t a,b 1,1");
     respond(f, NULL, PORT_INVALID_ARGUMENT);
@@ -174,3 +178,9 @@ UNIT_TEST(an_invalid_request_rejects_no_record)
     assert_int_equal(f->host.counts[SINK_EFFECT_RECORD_FAILED], 0);
     finish(f);
 }
+
+TEST_MAIN(spanner_sinks,
+          TEST(one_row_is_recognised_in_any_spelling),
+          TEST(a_range_or_an_unknown_table_is_sent_alone),
+          TEST(index_entries_count_and_only_undecided_groups_are_resent),
+          TEST(an_invalid_request_rejects_no_record))

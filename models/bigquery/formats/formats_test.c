@@ -38,8 +38,9 @@ static enum err read_parquet(struct model_scratch *scratch, struct bytes bytes, 
     return err;
 }
 
-UNIT_TEST(damaged_parquet_is_read_or_refused_with_a_reason)
+static void damaged_parquet_is_read_or_refused_with_a_reason(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&bigquery_model, PROFILE_DOCUMENTED);
     struct model_scratch scratch = {.arena = kit->world->arena};
     uint8_t copy[sizeof(parquet_sample)];
@@ -76,8 +77,9 @@ static void write_field(uint64_t *seed, char field[FIELD_MAX], struct byte_write
     byte_writer_text(writer, quote);
 }
 
-UNIT_TEST(written_csv_reads_back)
+static void written_csv_reads_back(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&bigquery_model, PROFILE_DOCUMENTED);
     struct model_scratch scratch = {.arena = kit->world->arena};
     for (uint64_t round = 0, seed = 0; round < 2000; round++) {
@@ -103,8 +105,9 @@ UNIT_TEST(written_csv_reads_back)
     testkit_close(kit);
 }
 
-UNIT_TEST(snappy_copies_overlap_and_stay_within_the_output)
+static void snappy_copies_overlap_and_stay_within_the_output(void **state)
 {
+    (void)state;
     uint8_t room[16];
     struct byte_writer output;
     byte_writer_init(&output, room, sizeof(room));
@@ -118,3 +121,8 @@ UNIT_TEST(snappy_copies_overlap_and_stay_within_the_output)
     assert_int_equal(codec_decompress(CODEC_SNAPPY, BYTES_LITERAL("\xff\xff\xff\x7f"), &output),
                      ERR_LIMIT);
 }
+
+TEST_MAIN(formats,
+          TEST(damaged_parquet_is_read_or_refused_with_a_reason),
+          TEST(written_csv_reads_back),
+          TEST(snappy_copies_overlap_and_stay_within_the_output))

@@ -52,8 +52,9 @@ static const struct {
     {"TRUNCATE TABLE a -- all of it", ""},
 };
 
-TEST_CLAUSES("BQD-01 BQD-05", each_shape_changes_its_rows)
+static void each_shape_changes_its_rows(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     for (size_t i = 0; i < ARRAY_COUNT(shapes); i++) {
@@ -64,8 +65,9 @@ TEST_CLAUSES("BQD-01 BQD-05", each_shape_changes_its_rows)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQD-02 BQD-08", a_statement_that_fails_changes_nothing)
+static void a_statement_that_fails_changes_nothing(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     static char large[(1 << 20) + 2];
@@ -93,8 +95,9 @@ TEST_CLAUSES("BQD-02 BQD-08", a_statement_that_fails_changes_nothing)
     jobs_close(&jobs);
 }
 
-UNIT_TEST(valid_statements_of_other_shapes_are_not_blamed_on_the_sink)
+static void valid_statements_of_other_shapes_are_not_blamed_on_the_sink(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     static const char *const others[] = {"UPDATE a SET v = v + 1 WHERE TRUE",
@@ -123,8 +126,9 @@ UNIT_TEST(valid_statements_of_other_shapes_are_not_blamed_on_the_sink)
     jobs_close(&jobs);
 }
 
-UNIT_TEST(values_keep_their_types)
+static void values_keep_their_types(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit,
@@ -147,8 +151,9 @@ UNIT_TEST(values_keep_their_types)
     jobs_close(&jobs);
 }
 
-UNIT_TEST(parameters_may_be_arrays_of_records)
+static void parameters_may_be_arrays_of_records(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     queries_run(kit, TABLES);
@@ -172,8 +177,9 @@ UNIT_TEST(parameters_may_be_arrays_of_records)
     jobs_close(&jobs);
 }
 
-TEST_CLAUSES("BQD-07", rows_that_tie_come_in_any_order)
+static void rows_that_tie_come_in_any_order(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     const char *first = "SELECT * FROM s QUALIFY ROW_NUMBER() OVER (PARTITION BY k) = 1";
@@ -184,8 +190,9 @@ TEST_CLAUSES("BQD-07", rows_that_tie_come_in_any_order)
     jobs_close(&jobs);
 }
 
-UNIT_TEST(spliced_statements_succeed_or_change_nothing)
+static void spliced_statements_succeed_or_change_nothing(void **state)
 {
+    (void)state;
     struct jobs_kit jobs;
     struct testkit *kit = queries_open(&jobs);
     uint64_t random = 1;
@@ -212,3 +219,12 @@ UNIT_TEST(spliced_statements_succeed_or_change_nothing)
     }
     jobs_close(&jobs);
 }
+
+TEST_MAIN(bigquery_statement,
+          TEST_CLAUSES("BQD-01 BQD-05", each_shape_changes_its_rows),
+          TEST_CLAUSES("BQD-02 BQD-08", a_statement_that_fails_changes_nothing),
+          TEST(valid_statements_of_other_shapes_are_not_blamed_on_the_sink),
+          TEST(values_keep_their_types),
+          TEST(parameters_may_be_arrays_of_records),
+          TEST_CLAUSES("BQD-07", rows_that_tie_come_in_any_order),
+          TEST(spliced_statements_succeed_or_change_nothing))

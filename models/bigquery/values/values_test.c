@@ -82,7 +82,7 @@ static const char *parse(struct bench *bench, const char *value)
     return result_of(bench, byte_writer_view(&writer), ok ? NULL : &parser.error);
 }
 
-UNIT_TEST(json_values_are_stored_or_refused)
+static void json_values_are_stored_or_refused(void **state)
 {
     static const char *const cases[][3] = {
         {"int64", "-9223372036854775808", "-9223372036854775808"},
@@ -132,13 +132,15 @@ UNIT_TEST(json_values_are_stored_or_refused)
         {"STRUCT", "{}", "{}"},
         {"STRUCT", "{'END':7}", "field c.end: not a valid DATE"},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         assert_string_equal(parse(bench_of(cases[i][0]), cases[i][1]), cases[i][2]);
     }
 }
 
-UNIT_TEST(modes_parameters_and_defaults_apply)
+static void modes_parameters_and_defaults_apply(void **state)
 {
+    (void)state;
     struct bench *bench = bench_of("NUMERIC");
     bench->column.precision = 3;
     bench->column.scale = 2;
@@ -190,7 +192,7 @@ convert(struct bench *bench, struct bigquery_field_descriptor field, const char 
     return result_of(bench, stored, ok ? NULL : &converter.error);
 }
 
-TEST_CLAUSES("BQW-28", bqw_28_a_column_takes_several_protobuf_types)
+static void bqw_28_a_column_takes_several_protobuf_types(void **state)
 {
     static const struct {
         const char *column;
@@ -234,6 +236,7 @@ TEST_CLAUSES("BQW-28", bqw_28_a_column_takes_several_protobuf_types)
         {"RECORD", BIGQUERY_TYPE_MESSAGE, "Missing", "", "schema refused"},
         {"RECORD", BIGQUERY_TYPE_MESSAGE, "Row", "", "schema refused"},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         const struct bigquery_field_descriptor field = {
             .type = cases[i].type, .type_name = bytes_of_text(cases[i].type_name)};
@@ -242,8 +245,9 @@ TEST_CLAUSES("BQW-28", bqw_28_a_column_takes_several_protobuf_types)
     }
 }
 
-UNIT_TEST(labels_and_defaults_come_from_the_descriptor)
+static void labels_and_defaults_come_from_the_descriptor(void **state)
 {
+    (void)state;
     struct bench *bench = bench_of("INTEGER");
     struct bigquery_field_descriptor field = {.type = BIGQUERY_TYPE_INT64,
                                               .default_value = BYTES_LITERAL("0"),
@@ -255,8 +259,9 @@ UNIT_TEST(labels_and_defaults_come_from_the_descriptor)
     assert_string_equal(convert(bench, field, "\x08\x01\n\002\x02\x03"), "[1,2,3]");
 }
 
-UNIT_TEST(seeded_times_and_decimals_read_back)
+static void seeded_times_and_decimals_read_back(void **state)
 {
+    (void)state;
     for (uint64_t seed = 1; seed <= 2000; seed++) {
         const uint64_t bits = digest_mix(seed);
         const int64_t micros =
@@ -269,3 +274,10 @@ UNIT_TEST(seeded_times_and_decimals_read_back)
         assert_string_equal(parse(bench_of("BIGNUMERIC"), text), text);
     }
 }
+
+TEST_MAIN(bigquery_values,
+          TEST(json_values_are_stored_or_refused),
+          TEST(modes_parameters_and_defaults_apply),
+          TEST_CLAUSES("BQW-28", bqw_28_a_column_takes_several_protobuf_types),
+          TEST(labels_and_defaults_come_from_the_descriptor),
+          TEST(seeded_times_and_decimals_read_back))

@@ -35,8 +35,9 @@ static struct recording recording_of(struct text_pool *pool, const char *name)
 }
 
 /* Each recorded client wrote, and met exactly one error. */
-UNIT_TEST(real_connections_are_framed_to_their_ends)
+static void real_connections_are_framed_to_their_ends(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     const char *const *names = NULL;
     const size_t count = folder_names(&pool, CORPUS, &names);
@@ -74,8 +75,9 @@ static struct bytes damaged(struct text_pool *pool, struct bytes data, uint64_t 
     return (struct bytes){copy, data.size};
 }
 
-UNIT_TEST(damaged_connections_are_framed_alike_however_they_arrive)
+static void damaged_connections_are_framed_alike_however_they_arrive(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     const char *const *names = NULL;
     const size_t count = folder_names(&pool, CORPUS, &names);
@@ -93,8 +95,9 @@ UNIT_TEST(damaged_connections_are_framed_alike_however_they_arrive)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_mysql_request_spans_packets_of_the_largest_size)
+static void a_mysql_request_spans_packets_of_the_largest_size(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     struct buffer packets = {0};
     mysql_add_packets(
@@ -110,15 +113,17 @@ UNIT_TEST(a_mysql_request_spans_packets_of_the_largest_size)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(an_oversized_postgres_message_is_refused_from_its_header)
+static void an_oversized_postgres_message_is_refused_from_its_header(void **state)
 {
+    (void)state;
     struct framer framer = {.count = 1};
     assert_int_equal(protocol_postgres.frame_request(&framer, BYTES_LITERAL("Q\x7f\0\0\0")),
                      FRAME_INVALID);
 }
 
-UNIT_TEST(opensearch_errors_take_the_places_of_their_items)
+static void opensearch_errors_take_the_places_of_their_items(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     const struct bytes request = http1_with_body(
         &pool,
@@ -182,8 +187,9 @@ static struct bytes mongodb_errors(struct text_pool *pool, bool is_ordered)
     return span_member(bson_plain_json(pool, mongodb_body(mended)), "writeErrors");
 }
 
-UNIT_TEST(mongodb_errors_have_the_indexes_of_the_client)
+static void mongodb_errors_have_the_indexes_of_the_client(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     assert_bytes_equal(mongodb_errors(&pool, true), BYTES_LITERAL("[{\"index\":0}]"));
     assert_bytes_equal(
@@ -193,8 +199,9 @@ UNIT_TEST(mongodb_errors_have_the_indexes_of_the_client)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(bson_dates_and_decimals_become_json)
+static void bson_dates_and_decimals_become_json(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     const struct bytes message = mongodb_of(
         &pool,
@@ -206,8 +213,9 @@ UNIT_TEST(bson_dates_and_decimals_become_json)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(statements_are_classified_by_their_first_words)
+static void statements_are_classified_by_their_first_words(void **state)
 {
+    (void)state;
     static const struct {
         const char *text;
         enum request_kind kind;
@@ -227,8 +235,9 @@ UNIT_TEST(statements_are_classified_by_their_first_words)
     }
 }
 
-UNIT_TEST(a_statement_may_write_unless_it_is_known_not_to)
+static void a_statement_may_write_unless_it_is_known_not_to(void **state)
 {
+    (void)state;
     static const struct {
         const char *text;
         enum sql_call call;
@@ -250,8 +259,9 @@ UNIT_TEST(a_statement_may_write_unless_it_is_known_not_to)
     }
 }
 
-UNIT_TEST(postgres_timeouts_have_their_values_and_scopes)
+static void postgres_timeouts_have_their_values_and_scopes(void **state)
 {
+    (void)state;
     static const struct {
         const char *text;
         nanos now;
@@ -273,3 +283,15 @@ UNIT_TEST(postgres_timeouts_have_their_values_and_scopes)
         assert_int_equal(dialogue.settings.statement_timeout, 0);
     }
 }
+
+TEST_MAIN(frames,
+          TEST(a_statement_may_write_unless_it_is_known_not_to),
+          TEST(postgres_timeouts_have_their_values_and_scopes),
+          TEST(real_connections_are_framed_to_their_ends),
+          TEST(damaged_connections_are_framed_alike_however_they_arrive),
+          TEST(a_mysql_request_spans_packets_of_the_largest_size),
+          TEST(an_oversized_postgres_message_is_refused_from_its_header),
+          TEST(opensearch_errors_take_the_places_of_their_items),
+          TEST(mongodb_errors_have_the_indexes_of_the_client),
+          TEST(bson_dates_and_decimals_become_json),
+          TEST(statements_are_classified_by_their_first_words))

@@ -6,8 +6,9 @@
 
 #include "sinks/base/test.h"
 
-UNIT_TEST(only_a_name_that_another_cluster_has_is_changed)
+static void only_a_name_that_another_cluster_has_is_changed(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     struct kafka_clusters clusters = {0};
     const struct kafka_listener east = {9092, &clusters, false};
@@ -28,3 +29,5 @@ UNIT_TEST(only_a_name_that_another_cluster_has_is_changed)
     kafka_clusters_fini(&clusters);
     text_pool_fini(&pool);
 }
+
+TEST_MAIN(clusters, TEST(only_a_name_that_another_cluster_has_is_changed))

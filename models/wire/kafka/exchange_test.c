@@ -70,8 +70,9 @@ static void count_records(struct text_pool *scratch, struct bytes request, void 
     }
 }
 
-UNIT_TEST(what_real_clients_send_is_read)
+static void what_real_clients_send_is_read(void **state)
 {
+    (void)state;
     uint32_t count = 0;
     for_each_request(count_records, &count);
     assert_int_equal(count, 2 * 10);
@@ -101,8 +102,9 @@ static void cut_and_damage(struct text_pool *scratch, struct bytes request, void
     }
 }
 
-UNIT_TEST(a_cut_request_is_refused_and_a_damaged_batch_is_corrupt)
+static void a_cut_request_is_refused_and_a_damaged_batch_is_corrupt(void **state)
 {
+    (void)state;
     uint64_t random = 0;
     for_each_request(cut_and_damage, &random);
     assert_true(random > 0);
@@ -114,8 +116,9 @@ static struct bytes some_bytes(uint64_t draw)
     return (struct bytes){source, draw % 3 == 0 ? 0 : draw % sizeof(source)};
 }
 
-UNIT_TEST(a_written_batch_reads_back_the_same)
+static void a_written_batch_reads_back_the_same(void **state)
 {
+    (void)state;
     for (uint64_t seed = 1; seed <= 300; seed++) {
         struct text_pool scratch = {0};
         struct bytes records[4];
@@ -170,8 +173,9 @@ static void expect_plain(enum kafka_compression compression,
     buffer_fini(&plain);
 }
 
-UNIT_TEST(decompression_stays_within_its_input_and_its_limit)
+static void decompression_stays_within_its_input_and_its_limit(void **state)
 {
+    (void)state;
     const struct bytes snappy = BYTES_LITERAL("\x08\x04xy\x09\x02");
     const struct bytes lz4 =
         BYTES_LITERAL("\x04\x22\x4d\x18\x60\x40\x82\x09\0\0\0\x80xyxyxyxy\0\0\0\0");
@@ -198,8 +202,9 @@ fail_with(struct text_pool *scratch, struct bytes request, enum port_code code, 
     return kafka_exchange_finish(scratch, request, LISTENER, &answer);
 }
 
-UNIT_TEST(failures_are_told_in_the_terms_of_the_version)
+static void failures_are_told_in_the_terms_of_the_version(void **state)
 {
+    (void)state;
     struct text_pool scratch = {0};
     assert_bytes_equal(fail_with(&scratch, END_TXN("\x02"), PORT_ABORTED, 90).response,
                        BYTES_LITERAL("\0\0\0\x07\0\0\0\0\0\x5a"));
@@ -215,8 +220,9 @@ UNIT_TEST(failures_are_told_in_the_terms_of_the_version)
     text_pool_fini(&scratch);
 }
 
-UNIT_TEST(the_coordinator_is_at_the_address_that_was_asked)
+static void the_coordinator_is_at_the_address_that_was_asked(void **state)
 {
+    (void)state;
     struct text_pool scratch = {0};
     const struct bytes find = BYTES_LITERAL("\0\x0a\0\0\0\0\0\x07\xff\xff\0\x01g");
     assert_bytes_equal(kafka_exchange_start(&scratch, find, LISTENER).response,
@@ -225,8 +231,9 @@ UNIT_TEST(the_coordinator_is_at_the_address_that_was_asked)
     text_pool_fini(&scratch);
 }
 
-UNIT_TEST(too_many_topics_are_refused_by_name)
+static void too_many_topics_are_refused_by_name(void **state)
 {
+    (void)state;
     struct text_pool scratch = {0};
     struct kafka_writer request = {0};
     buffer_append(&request.bytes, BYTES_LITERAL("\0\x03\0\x01\0\0\0\x07\xff\xff"));
@@ -242,8 +249,9 @@ UNIT_TEST(too_many_topics_are_refused_by_name)
 }
 
 /* The bytes follow Kafka's message schemas. Correlation id 7, no client id. */
-UNIT_TEST(flexible_versions_are_served)
+static void flexible_versions_are_served(void **state)
 {
+    (void)state;
 #define BROKER                                                                                     \
     "\0\0\0\x01\x0a"                                                                               \
     "127.0.0.1"                                                                                    \
@@ -270,8 +278,9 @@ UNIT_TEST(flexible_versions_are_served)
     text_pool_fini(&scratch);
 }
 
-UNIT_TEST(a_group_request_is_read_whole)
+static void a_group_request_is_read_whole(void **state)
 {
+    (void)state;
     struct text_pool scratch = {0};
     const struct bytes join = BYTES_LITERAL("\0\13\0\5\0\0\0\1\0\0" /* JoinGroup 5 */
                                             "\0\1g\0\0\47\20\0\0\165\60\0\1m\0\3pod\0\1t"
@@ -289,3 +298,14 @@ UNIT_TEST(a_group_request_is_read_whole)
     }
     text_pool_fini(&scratch);
 }
+
+TEST_MAIN(kafka_exchange,
+          TEST(a_group_request_is_read_whole),
+          TEST(flexible_versions_are_served),
+          TEST(what_real_clients_send_is_read),
+          TEST(a_cut_request_is_refused_and_a_damaged_batch_is_corrupt),
+          TEST(a_written_batch_reads_back_the_same),
+          TEST(decompression_stays_within_its_input_and_its_limit),
+          TEST(failures_are_told_in_the_terms_of_the_version),
+          TEST(the_coordinator_is_at_the_address_that_was_asked),
+          TEST(too_many_topics_are_refused_by_name))

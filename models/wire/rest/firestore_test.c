@@ -50,8 +50,9 @@ static const char *json_of(struct text_pool *pool, const struct firestore_docume
     return text;
 }
 
-UNIT_TEST(path_and_query_fill_the_request)
+static void path_and_query_fill_the_request(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     struct rest_call call =
         request(&pool,
@@ -85,8 +86,9 @@ UNIT_TEST(path_and_query_fill_the_request)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_value_with_two_types_or_too_many_levels_is_refused)
+static void a_value_with_two_types_or_too_many_levels_is_refused(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     assert_null(
         document_or_null(&pool, "{\"fields\":{\"a\":{\"nullValue\":null,\"stringValue\":\"\"}}}"));
@@ -99,8 +101,9 @@ UNIT_TEST(a_value_with_two_types_or_too_many_levels_is_refused)
 }
 
 /* Goal: what is read can be written and read again unchanged. Method: damage a valid body. */
-UNIT_TEST(a_damaged_document_is_refused_or_survives_a_round_trip)
+static void a_damaged_document_is_refused_or_survives_a_round_trip(void **state)
 {
+    (void)state;
     uint32_t accepted = 0;
     for (uint64_t seed = 0; seed < 3000; seed++) {
         struct text_pool pool = {0};
@@ -121,7 +124,7 @@ UNIT_TEST(a_damaged_document_is_refused_or_survives_a_round_trip)
     assert_true(accepted > 500);
 }
 
-UNIT_TEST(what_the_model_lacks_is_named)
+static void what_the_model_lacks_is_named(void **state)
 {
     static const char *const cases[][2] = {
         {ROOT ":listen", "listeners"},
@@ -131,6 +134,7 @@ UNIT_TEST(what_the_model_lacks_is_named)
         {ROOT ":runQuery", NULL},
         {"/v1/projects/p/topics/t:publish?key=k", NULL},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         const struct http_request made = http("POST", cases[i][0], "");
         const char *feature = unmodelled_of_http(&made);
@@ -142,3 +146,9 @@ UNIT_TEST(what_the_model_lacks_is_named)
                "Datastore mode"));
     assert_null(unmodelled_of_grpc(BYTES_LITERAL("/google.firestore.v1.Firestore/BatchWrite")));
 }
+
+TEST_MAIN(rest_firestore,
+          TEST(path_and_query_fill_the_request),
+          TEST(a_value_with_two_types_or_too_many_levels_is_refused),
+          TEST(a_damaged_document_is_refused_or_survives_a_round_trip),
+          TEST(what_the_model_lacks_is_named))

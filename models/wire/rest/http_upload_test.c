@@ -7,8 +7,9 @@
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
-UNIT_TEST(a_range_says_where_a_chunk_goes_and_whether_it_is_the_last)
+static void a_range_says_where_a_chunk_goes_and_whether_it_is_the_last(void **state)
 {
+    (void)state;
     static const struct {
         const char *range;
         size_t size;
@@ -41,8 +42,9 @@ UNIT_TEST(a_range_says_where_a_chunk_goes_and_whether_it_is_the_last)
 }
 
 /* Method: media made of line breaks, dashes and near misses of the boundary. */
-UNIT_TEST(any_media_comes_out_of_a_multipart_body_and_a_cut_one_is_refused)
+static void any_media_comes_out_of_a_multipart_body_and_a_cut_one_is_refused(void **state)
 {
+    (void)state;
     static const char *const pieces[] = {"\r", "\n", "--", "x", "--bb1", " "};
     for (uint64_t seed = 0; seed < 3000; seed++) {
         struct text_pool pool = {0};
@@ -69,3 +71,7 @@ UNIT_TEST(any_media_comes_out_of_a_multipart_body_and_a_cut_one_is_refused)
         text_pool_fini(&pool);
     }
 }
+
+TEST_MAIN(http_upload,
+          TEST(a_range_says_where_a_chunk_goes_and_whether_it_is_the_last),
+          TEST(any_media_comes_out_of_a_multipart_body_and_a_cut_one_is_refused))

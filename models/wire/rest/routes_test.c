@@ -40,8 +40,9 @@ static json_t *as_response(const struct rest_call *call)
     return served_cloudtasks.rest_response(&answer, &(struct rpc_status){0}, 0, &status);
 }
 
-UNIT_TEST(a_task_comes_back_as_it_was_sent)
+static void a_task_comes_back_as_it_was_sent(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     const struct rest_call call =
         request(&pool, &served_cloudtasks, "POST", "/v2/" QUEUE "/tasks", task);
@@ -59,8 +60,9 @@ UNIT_TEST(a_task_comes_back_as_it_was_sent)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(path_and_query_fill_the_request)
+static void path_and_query_fill_the_request(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     struct rest_call call = request(&pool,
                                     &served_pubsub,
@@ -85,8 +87,9 @@ UNIT_TEST(path_and_query_fill_the_request)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_value_of_the_wrong_form_is_named)
+static void a_value_of_the_wrong_form_is_named(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"[]", "expected an object"},
         {"{\"task\":{\"httpRequest\":{\"body\":\"*\"}}}", "\"body\""},
@@ -105,8 +108,9 @@ UNIT_TEST(a_value_of_the_wrong_form_is_named)
 }
 
 /* Goal: what is read can be written and read again unchanged. Method: damage a valid body. */
-UNIT_TEST(a_damaged_body_is_refused_or_survives_a_round_trip)
+static void a_damaged_body_is_refused_or_survives_a_round_trip(void **state)
 {
+    (void)state;
     uint32_t accepted = 0;
     for (uint64_t seed = 0; seed < 3000; seed++) {
         struct text_pool pool = {0};
@@ -132,8 +136,9 @@ UNIT_TEST(a_damaged_body_is_refused_or_survives_a_round_trip)
     assert_true(accepted > 500);
 }
 
-UNIT_TEST(the_limit_of_insert_all_is_on_its_body)
+static void the_limit_of_insert_all_is_on_its_body(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     for (int over = 0; over < 2; over++) {
         const char *body =
@@ -150,8 +155,9 @@ UNIT_TEST(the_limit_of_insert_all_is_on_its_body)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(copies_name_their_sources_and_conditions)
+static void copies_name_their_sources_and_conditions(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     struct rest_call call = request(&pool,
                                     &served_storage,
@@ -174,3 +180,11 @@ UNIT_TEST(copies_name_their_sources_and_conditions)
     assert_bytes_equal(rewrite->destination->resource->bucket, BYTES_LITERAL("y"));
     text_pool_fini(&pool);
 }
+
+TEST_MAIN(rest_routes,
+          TEST(copies_name_their_sources_and_conditions),
+          TEST(the_limit_of_insert_all_is_on_its_body),
+          TEST(a_task_comes_back_as_it_was_sent),
+          TEST(path_and_query_fill_the_request),
+          TEST(a_value_of_the_wrong_form_is_named),
+          TEST(a_damaged_body_is_refused_or_survives_a_round_trip))

@@ -81,8 +81,9 @@ static void run(const struct step *steps, size_t count)
     stop(&bench);
 }
 
-TEST_CLAUSES("S3-01 S3-02", a_write_may_be_on_condition_of_the_content)
+static void a_write_may_be_on_condition_of_the_content(void **state)
 {
+    (void)state;
     static const struct step steps[] = {
         {"PUT", "/shop/k", ETAG_OF_A, "b", "NoSuchKey"},
         {"PUT", "/shop/k", "\rif-none-match:*", "a", "200 ETag: " ETAG_OF_A},
@@ -98,8 +99,9 @@ TEST_CLAUSES("S3-01 S3-02", a_write_may_be_on_condition_of_the_content)
     run(steps, ARRAY_COUNT(steps));
 }
 
-TEST_CLAUSES("S3-03 S3-04 S3-05", an_upload_appears_when_it_is_completed)
+static void an_upload_appears_when_it_is_completed(void **state)
 {
+    (void)state;
     static const struct step steps[] = {
         {"POST", "/shop/k?uploads", "", "", "<UploadId>multipart-1</UploadId>"},
         {"PUT", UPLOAD "&partNumber=10001", "", "a", "InvalidArgument"},
@@ -119,8 +121,9 @@ TEST_CLAUSES("S3-03 S3-04 S3-05", an_upload_appears_when_it_is_completed)
     run(steps, ARRAY_COUNT(steps));
 }
 
-UNIT_TEST(names_and_bodies_keep_their_bytes)
+static void names_and_bodies_keep_their_bytes(void **state)
 {
+    (void)state;
     static const struct step steps[] = {
         {"PUT",
          "/shop/%20a%26+",
@@ -140,8 +143,9 @@ UNIT_TEST(names_and_bodies_keep_their_bytes)
     run(steps, ARRAY_COUNT(steps));
 }
 
-UNIT_TEST(a_bucket_may_be_in_the_host_and_a_signature_in_the_query)
+static void a_bucket_may_be_in_the_host_and_a_signature_in_the_query(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     const struct s3_address address = {
         "my.shop.s3.eu-west-1.amazonaws.com", "/a/b?partNumber=1&X-Amz-Signature=made-up", {0}};
@@ -161,8 +165,9 @@ drawn(struct text_pool *texts, uint64_t *seed, const char *const *pieces, size_t
     return text;
 }
 
-UNIT_TEST(any_request_gets_a_response_or_is_not_served)
+static void any_request_gets_a_response_or_is_not_served(void **state)
 {
+    (void)state;
     static const char *const verbs[] = {"GET", "PUT", "POST", "DELETE", "HEAD"};
     static const char *const targets[] = {"/k",
                                           "/%00",
@@ -192,3 +197,10 @@ UNIT_TEST(any_request_gets_a_response_or_is_not_served)
     }
     stop(&bench);
 }
+
+TEST_MAIN(s3,
+          TEST_CLAUSES("S3-01 S3-02", a_write_may_be_on_condition_of_the_content),
+          TEST_CLAUSES("S3-03 S3-04 S3-05", an_upload_appears_when_it_is_completed),
+          TEST(names_and_bodies_keep_their_bytes),
+          TEST(a_bucket_may_be_in_the_host_and_a_signature_in_the_query),
+          TEST(any_request_gets_a_response_or_is_not_served))

@@ -561,8 +561,9 @@ static bool gives_its_step(const struct example *example, void *arena, void *det
     return is_right;
 }
 
-UNIT_TEST(each_journal_gives_its_step_and_triggers)
+static void each_journal_gives_its_step_and_triggers(void **state)
 {
+    (void)state;
     void *arena = memory_take(ARENA_SIZE);
     void *details = malloc(TRANSCRIPT_SIZE);
     size_t right = 0;
@@ -574,8 +575,9 @@ UNIT_TEST(each_journal_gives_its_step_and_triggers)
     assert_int_equal(right, ARRAY_COUNT(examples));
 }
 
-UNIT_TEST(every_kind_of_step_has_a_journal)
+static void every_kind_of_step_has_a_journal(void **state)
 {
+    (void)state;
     /* These follow from a worker's reference runs, which no journal has. tools/cases covers them. */
     bool has_journal[STEP_KIND_COUNT] = {
         [STEP_TAKEN_FOR_DONE] = true,
@@ -626,9 +628,10 @@ UNIT_TEST(every_kind_of_step_has_a_journal)
     }
 }
 
-UNIT_TEST(an_ignored_error_stands_for_an_ignored_connection)
+static void an_ignored_error_stands_for_an_ignored_connection(void **state)
 {
     const struct cause_key unsent = {"loss/worker/not-connected", "timeout"};
+    (void)state;
     assert_true(cause_includes("loss/Produce/transient-error-ignored", unsent));
     assert_true(cause_covers((struct cause_key){"loss/Produce/error-ignored", "timeout"}, unsent));
     assert_false(cause_covers((struct cause_key){"loss/Produce/error-ignored", "denied"}, unsent));
@@ -636,3 +639,8 @@ UNIT_TEST(an_ignored_error_stands_for_an_ignored_connection)
     assert_false(
         cause_includes(unsent.id, (struct cause_key){"loss/Produce/error-ignored", "timeout"}));
 }
+
+TEST_MAIN(custody,
+          TEST(an_ignored_error_stands_for_an_ignored_connection),
+          TEST(each_journal_gives_its_step_and_triggers),
+          TEST(every_kind_of_step_has_a_journal))

@@ -10,8 +10,9 @@
 
 #include <string.h>
 
-UNIT_TEST(each_warning_comes_with_its_innermost_exception)
+static void each_warning_comes_with_its_innermost_exception(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct bytes log = BYTES_LITERAL("INFO no ERROR so far\n"
                                      "WARNING:fares:dropping a row\n"
@@ -33,8 +34,9 @@ UNIT_TEST(each_warning_comes_with_its_innermost_exception)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(any_log_gives_printable_lines)
+static void any_log_gives_printable_lines(void **state)
 {
+    (void)state;
     static const char *const parts[] = {
         "WARN ",
         "\n",
@@ -65,8 +67,9 @@ UNIT_TEST(any_log_gives_printable_lines)
     }
 }
 
-UNIT_TEST(exceptions_are_found_in_three_languages)
+static void exceptions_are_found_in_three_languages(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     const struct bytes log = BYTES_LITERAL(
         "Traceback (most recent call last):\n  File \"a.py\", line 1, in f\nKeyError: 'a'\n"
@@ -86,10 +89,17 @@ UNIT_TEST(exceptions_are_found_in_three_languages)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(warnings_are_told_apart_by_their_words)
+static void warnings_are_told_apart_by_their_words(void **state)
 {
+    (void)state;
     assert_true(log_is_about_row("SEVERE Writer: Unable to serialize record 7"));
     assert_false(log_is_about_row("WARN Unable to load the native library; throwing nothing"));
     assert_true(log_are_alike("WARN row 7 is late", "WARN row 12 is late"));
     assert_false(log_are_alike("WARN row 7 is late", "WARN row 7 is lost"));
 }
+
+TEST_MAIN(log_lines,
+          TEST(each_warning_comes_with_its_innermost_exception),
+          TEST(exceptions_are_found_in_three_languages),
+          TEST(any_log_gives_printable_lines),
+          TEST(warnings_are_told_apart_by_their_words))

@@ -13,8 +13,9 @@ static const char *fill(struct text_pool *texts, enum terms_engine engine, const
     return phrase_fill(texts, &terms_by_engine[engine], FEED_TOPIC, text);
 }
 
-UNIT_TEST(slots_take_the_terms_of_the_engine)
+static void slots_take_the_terms_of_the_engine(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     const char *text = "the {job} lost {record} 3, which was {released}";
     assert_string_equal(fill(&texts, TERMS_WORKER, text),
@@ -26,8 +27,9 @@ UNIT_TEST(slots_take_the_terms_of_the_engine)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(no_title_or_remedy_has_an_unknown_slot)
+static void no_title_or_remedy_has_an_unknown_slot(void **state)
 {
+    (void)state;
     static const char *const remedies[] = {
 #define X(constant, text, premises) (text),
 #include "reports/story/words/remedies.def"
@@ -46,8 +48,9 @@ UNIT_TEST(no_title_or_remedy_has_an_unknown_slot)
 }
 
 /* Terms become part of a format of printf. */
-UNIT_TEST(no_term_has_a_percent_sign)
+static void no_term_has_a_percent_sign(void **state)
 {
+    (void)state;
     static const char all[] =
 #define X(slot, ...) #__VA_ARGS__
 #include "sim/core/engine/terms.def"
@@ -55,3 +58,8 @@ UNIT_TEST(no_term_has_a_percent_sign)
         ;
     assert_null(strchr(all, '%'));
 }
+
+TEST_MAIN(phrase,
+          TEST(slots_take_the_terms_of_the_engine),
+          TEST(no_title_or_remedy_has_an_unknown_slot),
+          TEST(no_term_has_a_percent_sign))

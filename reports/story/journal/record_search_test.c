@@ -21,8 +21,9 @@ static void mark(void *context, record_id record)
     is_found[record - 1] = true;
 }
 
-UNIT_TEST(keys_are_found_among_thousands)
+static void keys_are_found_among_thousands(void **state)
 {
+    (void)state;
     static char keys[RECORDS][KEY_SIZE];
     static struct source_record records[RECORDS];
     for (uint32_t i = 0; i < RECORDS; i++) {
@@ -46,8 +47,9 @@ UNIT_TEST(keys_are_found_among_thousands)
     }
 }
 
-UNIT_TEST(markers_are_found_as_bound_integers)
+static void markers_are_found_as_bound_integers(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     const struct feed_plan plan = {0};
     const struct source_log log = {.record_count = 3, .plan_or_null = &plan};
@@ -71,3 +73,7 @@ UNIT_TEST(markers_are_found_as_bound_integers)
     assert_false(is_found[2]);
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(record_search,
+          TEST(keys_are_found_among_thousands),
+          TEST(markers_are_found_as_bound_integers))

@@ -14,8 +14,9 @@ static void expect(const char *text, const char *type, const char *method)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(java_gives_the_root_cause_and_the_innermost_frame_of_the_sink)
+static void java_gives_the_root_cause_and_the_innermost_frame_of_the_sink(void **state)
 {
+    (void)state;
     expect("java.lang.RuntimeException: wrapped\n"
            "\tat org.apache.flink.util.ExceptionUtils.rethrow(ExceptionUtils.java:321)\n"
            "\tat com.acme.sink.Writer.flush(Writer.java:20)\n"
@@ -36,8 +37,9 @@ UNIT_TEST(java_gives_the_root_cause_and_the_innermost_frame_of_the_sink)
            "Pool.send");
 }
 
-UNIT_TEST(a_constant_exception_does_not_blame_who_loaded_its_class)
+static void a_constant_exception_does_not_blame_who_loaded_its_class(void **state)
 {
+    (void)state;
     expect("java.lang.RuntimeException: wrapped\n"
            "\tat com.acme.Writer.flush(Writer.java:20)\n"
            "Caused by: org.db.Cancelled\n"
@@ -47,8 +49,9 @@ UNIT_TEST(a_constant_exception_does_not_blame_who_loaded_its_class)
            "Writer.flush");
 }
 
-UNIT_TEST(a_blocked_thread_has_a_method_and_no_type)
+static void a_blocked_thread_has_a_method_and_no_type(void **state)
 {
+    (void)state;
     expect("\tat java.base/java.lang.Object.wait(Native Method)\n"
            "\tat org.apache.kafka.clients.Result.await(Result.java:1)\n"
            "\tat org.apache.flink.connector.kafka.Producer.<init>(Producer.java:2)\n",
@@ -56,8 +59,9 @@ UNIT_TEST(a_blocked_thread_has_a_method_and_no_type)
            "Producer.new");
 }
 
-UNIT_TEST(python_gives_the_exception_that_escaped_and_skips_libraries)
+static void python_gives_the_exception_that_escaped_and_skips_libraries(void **state)
 {
+    (void)state;
     expect("Traceback (most recent call last):\n"
            "  File \"/job/venv/lib/site-packages/db/core.py\", line 2, in read\n"
            "OSError: reset\n\nThe above exception was the direct cause:\n\n"
@@ -70,8 +74,9 @@ UNIT_TEST(python_gives_the_exception_that_escaped_and_skips_libraries)
            "send");
 }
 
-UNIT_TEST(any_prefix_of_a_trace_can_be_read)
+static void any_prefix_of_a_trace_can_be_read(void **state)
 {
+    (void)state;
     static const char text[] = "\tat $.$(\n\tat a.b.$$.<\n\tat /\nCaused by: $\n\tat A.b";
     for (size_t size = 0; size < sizeof text; size++) {
         struct text_pool texts = {0};
@@ -81,8 +86,9 @@ UNIT_TEST(any_prefix_of_a_trace_can_be_read)
     }
 }
 
-UNIT_TEST(a_short_trace_has_only_the_frames_of_the_sink)
+static void a_short_trace_has_only_the_frames_of_the_sink(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     const struct bytes java =
         BYTES_LITERAL("com.acme.Failed: no commit\n"
@@ -107,7 +113,7 @@ UNIT_TEST(a_short_trace_has_only_the_frames_of_the_sink)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_status_counts_only_as_a_word_of_a_message)
+static void a_status_counts_only_as_a_word_of_a_message(void **state)
 {
     struct text_pool texts = {0};
     const struct bytes java = BYTES_LITERAL("com.acme.Failed: 5030 rows were not written\n"
@@ -116,6 +122,7 @@ UNIT_TEST(a_status_counts_only_as_a_word_of_a_message)
                                             "Caused by: java.net.SocketTimeoutException\n"
                                             "last log lines:\n"
                                             "WARN 500 UNAVAILABLE\n");
+    (void)state;
     assert_true(stack_trace_mentions(&texts, java, "429"));
     assert_false(stack_trace_mentions(&texts, java, "503"));
     assert_false(stack_trace_mentions(&texts, java, "404"));
@@ -125,3 +132,12 @@ UNIT_TEST(a_status_counts_only_as_a_word_of_a_message)
         stack_trace_is_timeout(&texts, BYTES_LITERAL("com.acme.Failed: Timeout is null\n")));
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(stack_trace,
+          TEST(a_status_counts_only_as_a_word_of_a_message),
+          TEST(a_short_trace_has_only_the_frames_of_the_sink),
+          TEST(java_gives_the_root_cause_and_the_innermost_frame_of_the_sink),
+          TEST(a_constant_exception_does_not_blame_who_loaded_its_class),
+          TEST(a_blocked_thread_has_a_method_and_no_type),
+          TEST(python_gives_the_exception_that_escaped_and_skips_libraries),
+          TEST(any_prefix_of_a_trace_can_be_read))

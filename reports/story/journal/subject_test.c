@@ -5,8 +5,9 @@
 
 #include "sinks/base/test.h"
 
-UNIT_TEST(each_form_names_its_kind)
+static void each_form_names_its_kind(void **state)
 {
+    (void)state;
     static const struct {
         const char *text;
         enum subject_filter_kind kind;
@@ -36,8 +37,9 @@ UNIT_TEST(each_form_names_its_kind)
     assert_int_equal(filter.value, lane_make(LANE_WRITER, 1));
 }
 
-UNIT_TEST(what_names_nothing_is_refused)
+static void what_names_nothing_is_refused(void **state)
 {
+    (void)state;
     static const char *const bad[] = {
         "", "record", "record x", "identity ", "0x", "0x12345678901234567", "writer", "record  1"};
     for (size_t i = 0; i < ARRAY_COUNT(bad); i++) {
@@ -46,8 +48,9 @@ UNIT_TEST(what_names_nothing_is_refused)
     }
 }
 
-UNIT_TEST(a_filter_takes_its_own_entries)
+static void a_filter_takes_its_own_entries(void **state)
 {
+    (void)state;
     const struct journal_entry entry = {
         .kind = HOST_RECORD,
         .lane = lane_make(LANE_WRITER, 1),
@@ -75,3 +78,8 @@ UNIT_TEST(a_filter_takes_its_own_entries)
     const struct subject_filter who = {SUBJECT_FILTER_LANE, lane_make(LANE_WRITER, 0)};
     assert_false(subject_filter_takes(&who, &entry));
 }
+
+TEST_MAIN(subject,
+          TEST(each_form_names_its_kind),
+          TEST(what_names_nothing_is_refused),
+          TEST(a_filter_takes_its_own_entries))

@@ -7,15 +7,17 @@
 
 #include <string.h>
 
-UNIT_TEST(a_name_of_one_word_is_kept)
+static void a_name_of_one_word_is_kept(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     assert_string_equal(operator_label(&texts, "Sink: Compactor", 3), "Compactor3");
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(similar_names_stay_distinct_and_short)
+static void similar_names_stay_distinct_and_short(void **state)
 {
+    (void)state;
     static const char *const names[] = {
         "Compactor",
         "Compactor1",
@@ -42,3 +44,7 @@ UNIT_TEST(similar_names_stay_distinct_and_short)
     }
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(operator_label,
+          TEST(a_name_of_one_word_is_kept),
+          TEST(similar_names_stay_distinct_and_short))

@@ -111,8 +111,9 @@ set_option(struct text_pool *texts, const struct hosted_type *type, uint32_t ind
     return fate;
 }
 
-UNIT_TEST(a_value_from_the_command_line_reaches_its_model)
+static void a_value_from_the_command_line_reaches_its_model(void **state)
 {
+    (void)state;
     for (int protocol = 0; protocol <= 3; protocol++) {
         uint32_t counts[IS_LOST + 1] = {0};
         for (size_t i = 0; i < all_service_count; i++) {
@@ -200,8 +201,9 @@ static uint64_t describe(const struct resource *resource, uint32_t index, bool i
 #define TOPIC "projects/p/topics/events"
 #define CELLS "projects/p/instances/i/tables/t"
 
-UNIT_TEST(what_shapes_an_initial_resource_shapes_that_of_a_worker)
+static void what_shapes_an_initial_resource_shapes_that_of_a_worker(void **state)
 {
+    (void)state;
     const struct resource resources[] = {
         {&served_cloudtasks,
          "queue",
@@ -253,3 +255,7 @@ UNIT_TEST(what_shapes_an_initial_resource_shapes_that_of_a_worker)
     assert_int_equal(ignored, 0);
     assert_true(shaping >= 8);
 }
+
+TEST_MAIN(fixed_options,
+          TEST(a_value_from_the_command_line_reaches_its_model),
+          TEST(what_shapes_an_initial_resource_shapes_that_of_a_worker))

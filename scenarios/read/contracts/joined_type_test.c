@@ -42,8 +42,9 @@ static json_t *with_row(const char *row, const char *schema)
     return json_pack("{s:[s],s:s}", "rows", row, "schema", schema);
 }
 
-UNIT_TEST(equal_sides_keep_their_rows_and_fields)
+static void equal_sides_keep_their_rows_and_fields(void **state)
 {
+    (void)state;
     struct join join = {0};
     join_sides(&join, json_object(), json_object());
     assert_null(join.problem);
@@ -53,8 +54,9 @@ UNIT_TEST(equal_sides_keep_their_rows_and_fields)
     text_pool_fini(&join.texts);
 }
 
-UNIT_TEST(rows_have_all_columns_and_the_old_values)
+static void rows_have_all_columns_and_the_old_values(void **state)
 {
+    (void)state;
     struct join join = {0};
     join_sides(&join,
                with_row("{\"id\":1,\"size\":2,\"gone\":3}", ""),
@@ -70,8 +72,9 @@ UNIT_TEST(rows_have_all_columns_and_the_old_values)
     text_pool_fini(&join.texts);
 }
 
-UNIT_TEST(the_schema_is_that_with_the_columns_of_both)
+static void the_schema_is_that_with_the_columns_of_both(void **state)
 {
+    (void)state;
     struct join join = {0};
     join_sides(&join, with_row("{\"id\":1,\"a\":2}", "wide"), with_row("{\"id\":1}", "narrow"));
     assert_string_equal(join.new.schema, "wide");
@@ -82,8 +85,9 @@ UNIT_TEST(the_schema_is_that_with_the_columns_of_both)
     text_pool_fini(&join.texts);
 }
 
-UNIT_TEST(only_what_both_declare_is_judged)
+static void only_what_both_declare_is_judged(void **state)
 {
+    (void)state;
     struct join join = {0};
     join_sides(&join,
                json_pack("{s:s}", "guarantee", "at-least-once"),
@@ -95,3 +99,9 @@ UNIT_TEST(only_what_both_declare_is_judged)
     assert_non_null(strstr(join.problem, "another key"));
     text_pool_fini(&join.texts);
 }
+
+TEST_MAIN(joined_type,
+          TEST(equal_sides_keep_their_rows_and_fields),
+          TEST(rows_have_all_columns_and_the_old_values),
+          TEST(the_schema_is_that_with_the_columns_of_both),
+          TEST(only_what_both_declare_is_judged))

@@ -29,8 +29,9 @@ static void read_type(struct text_pool *texts, int protocol, struct hosted_type 
     json_decref(hello);
 }
 
-UNIT_TEST(only_what_the_samples_allow_is_changed)
+static void only_what_the_samples_allow_is_changed(void **state)
 {
+    (void)state;
     static const struct {
         enum oddity oddity;
         const char *field;
@@ -58,8 +59,9 @@ UNIT_TEST(only_what_the_samples_allow_is_changed)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_part_varies_only_where_it_exists_and_has_no_role)
+static void a_part_varies_only_where_it_exists_and_has_no_role(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct hosted_type type;
     read_type(&texts, PYTHON, &type);
@@ -74,8 +76,9 @@ UNIT_TEST(a_part_varies_only_where_it_exists_and_has_no_role)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(an_ordinary_record_follows_each_odd_one)
+static void an_ordinary_record_follows_each_odd_one(void **state)
 {
+    (void)state;
     struct source_record records[8] = {
         [5].record.split = 1, [6].record.split = 1, [7].record.split = 1};
     const struct source_log log = {
@@ -85,3 +88,8 @@ UNIT_TEST(an_ordinary_record_follows_each_odd_one)
         assert_int_equal(odd_records_include(&log, i, true), i == 0 || i == 3 || i == 5);
     }
 }
+
+TEST_MAIN(odd_records,
+          TEST(only_what_the_samples_allow_is_changed),
+          TEST(a_part_varies_only_where_it_exists_and_has_no_role),
+          TEST(an_ordinary_record_follows_each_odd_one))

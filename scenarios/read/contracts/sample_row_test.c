@@ -15,8 +15,9 @@ static const char *const cases[][3] = {
     {"{}", "{\"\\\"\":[]}", "{\"\\\"\":[]}"},
 };
 
-UNIT_TEST(two_rows_give_the_fields_of_both)
+static void two_rows_give_the_fields_of_both(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         const struct bytes row =
@@ -26,8 +27,9 @@ UNIT_TEST(two_rows_give_the_fields_of_both)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(rows_of_any_types_give_json_that_a_repeat_does_not_change)
+static void rows_of_any_types_give_json_that_a_repeat_does_not_change(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     const size_t count = ARRAY_COUNT(cases) * 3;
     for (size_t i = 0; i < count * count; i++) {
@@ -39,3 +41,7 @@ UNIT_TEST(rows_of_any_types_give_json_that_a_repeat_does_not_change)
     }
     text_pool_fini(&pool);
 }
+
+TEST_MAIN(sample_row,
+          TEST(two_rows_give_the_fields_of_both),
+          TEST(rows_of_any_types_give_json_that_a_repeat_does_not_change))

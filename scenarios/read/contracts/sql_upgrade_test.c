@@ -39,8 +39,9 @@ static void assert_outcome(const char *old, const char *new, bool rolls_back, co
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(only_an_operator_with_state_needs_its_id)
+static void only_an_operator_with_state_needs_its_id(void **state)
 {
+    (void)state;
     assert_outcome(JOB(WRITER), JOB(MOVED), false, "state-refused");
     assert_outcome(JOB(OP("9", "Calc", "no") "," WRITER), JOB(WRITER), true, "restores");
     assert_outcome(JOB(OP("9", "Sink", "maybe")), JOB(WRITER), false, "doubt");
@@ -48,8 +49,9 @@ UNIT_TEST(only_an_operator_with_state_needs_its_id)
     assert_outcome(JOB(WRITER), JOB(WRITER "," SUM("1")), true, "rollback-refused");
 }
 
-UNIT_TEST(equal_ids_do_not_prove_that_state_fits)
+static void equal_ids_do_not_prove_that_state_fits(void **state)
 {
+    (void)state;
     assert_outcome(JOB(SUM("1")), "{'statements':1,'operators':[" SUM("2") "]}", false, "doubt");
     assert_outcome(JOB(SUM("1")), JOB(SUM("2")), false, "restores"); /* another Flink's wording */
     assert_outcome(JOB(WRITER), JOB(OP("1", "Other", "yes") "," MOVED), false, "doubt");
@@ -57,8 +59,9 @@ UNIT_TEST(equal_ids_do_not_prove_that_state_fits)
     assert_outcome(JOB(""), "{'max_parallelism':'64'}", false, "doubt");
 }
 
-UNIT_TEST(a_guess_is_never_a_finding_or_a_silent_pass)
+static void a_guess_is_never_a_finding_or_a_silent_pass(void **state)
 {
+    (void)state;
     assert_outcome(JOB(WRITER), "{'guessed':'s','operators':[" MOVED "]}", false, "doubt");
     assert_outcome(JOB(WRITER), "{'guessed':'s','operators':[" WRITER "]}", false, "caution");
     assert_outcome(JOB(WRITER), "{'problem':'no f','statements':1}", false, "doubt");
@@ -66,15 +69,29 @@ UNIT_TEST(a_guess_is_never_a_finding_or_a_silent_pass)
     assert_outcome("", JOB(WRITER), false, "caution");
 }
 
-UNIT_TEST(a_plan_file_that_is_reused_keeps_its_ids)
+static void a_plan_file_that_is_reused_keeps_its_ids(void **state)
 {
+    (void)state;
     const char *old = "{'plan':'a','operators':[" WRITER "]}";
     assert_outcome(old, "{'plan':'a','reuses_plan':true}", true, "caution");
     assert_outcome(old, "{'plan':'b','reuses_plan':true}", false, "state-refused");
     assert_outcome(old, "{'plan':'a'}", false, "state-refused");
 }
 
-UNIT_TEST(an_added_job_does_not_inherit_from_one_that_stays)
+static void an_added_job_does_not_inherit_from_one_that_stays(void **state)
 {
+    (void)state;
     assert_outcome(JOB(WRITER), "{'statements':1}," JOB(WRITER), false, "caution");
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(only_an_operator_with_state_needs_its_id),
+        cmocka_unit_test(equal_ids_do_not_prove_that_state_fits),
+        cmocka_unit_test(a_guess_is_never_a_finding_or_a_silent_pass),
+        cmocka_unit_test(a_plan_file_that_is_reused_keeps_its_ids),
+        cmocka_unit_test(an_added_job_does_not_inherit_from_one_that_stays),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
 }

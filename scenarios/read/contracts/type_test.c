@@ -23,7 +23,7 @@ static const char *read_with(struct text_pool *texts, json_t *changes, struct ho
     return problem;
 }
 
-UNIT_TEST(a_wrong_description_is_refused_by_its_cause)
+static void a_wrong_description_is_refused_by_its_cause(void **state)
 {
     static const char *const cases[][2] = {
         {"{\"protocol\":4}", "another version"},
@@ -48,6 +48,7 @@ UNIT_TEST(a_wrong_description_is_refused_by_its_cause)
         {"{\"options\":[{\"name\":\"a\",\"type\":\"bool\"},{\"name\":\"a\",\"type\":\"bool\"}]}",
          "twice"},
     };
+    (void)state;
     struct text_pool texts = {0};
     struct hosted_type type;
     assert_null(read_with(&texts, json_object(), &type));
@@ -63,7 +64,7 @@ UNIT_TEST(a_wrong_description_is_refused_by_its_cause)
 }
 
 /* Whatever the samples' keys are, made rows are JSON, keep their other fields, and differ in their keys. */
-UNIT_TEST(made_rows_have_keys_of_their_own)
+static void made_rows_have_keys_of_their_own(void **state)
 {
     static const char *const keys[] = {"7",
                                        "-1",
@@ -73,6 +74,7 @@ UNIT_TEST(made_rows_have_keys_of_their_own)
                                        "\"0f8fad5b-d9cb-469f-a165-70867728950e\"",
                                        "\"aaaaaaaaaaaaaaaaaaaa\\u0041\"",
                                        "\"zw\xc3\xb6lf mal gr\xc3\xbc\xc3\x9f\xc3\xa9n\""};
+    (void)state;
     for (uint64_t seed = 0; seed < 200; seed++) {
         struct text_pool texts = {0};
         struct hosted_type type;
@@ -102,12 +104,13 @@ UNIT_TEST(made_rows_have_keys_of_their_own)
     }
 }
 
-UNIT_TEST(a_schema_holds_every_row)
+static void a_schema_holds_every_row(void **state)
 {
     const struct bytes rows[] = {
         BYTES_LITERAL("{\"id\":1,\"price\":2,\"note\":null,\"mixed\":1}"),
         BYTES_LITERAL("{\"id\":2,\"price\":2.5,\"note\":\"x\",\"mixed\":\"y\",\"late\":true}"),
     };
+    (void)state;
     struct text_pool texts = {0};
     struct hosted_type type;
     assert_null(read_with(&texts,
@@ -124,8 +127,9 @@ UNIT_TEST(a_schema_holds_every_row)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(every_field_of_a_key_is_in_the_rows_and_the_primary_key)
+static void every_field_of_a_key_is_in_the_rows_and_the_primary_key(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct hosted_type type;
     json_t *changes = json_pack("{s:s,s:s,s:s}",
@@ -143,8 +147,9 @@ UNIT_TEST(every_field_of_a_key_is_in_the_rows_and_the_primary_key)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_folder_may_end_in_a_slash)
+static void a_folder_may_end_in_a_slash(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct hosted_type type;
     json_t *changes = json_pack("{s:s,s:s}", "service", "storage", "destination", "gs://b/folder/");
@@ -152,3 +157,10 @@ UNIT_TEST(a_folder_may_end_in_a_slash)
     assert_string_equal(type.destination, "gs://b/folder");
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(hosted_type,
+          TEST(a_folder_may_end_in_a_slash),
+          TEST(every_field_of_a_key_is_in_the_rows_and_the_primary_key),
+          TEST(a_wrong_description_is_refused_by_its_cause),
+          TEST(made_rows_have_keys_of_their_own),
+          TEST(a_schema_holds_every_row))

@@ -27,8 +27,9 @@ static void expect_result(const char *yaml, bool allow_legacy, const char *wante
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(settings_become_fields_or_a_cause)
+static void settings_become_fields_or_a_cause(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"parallelism.default: 2\nparallelism.default: '3'\ns3.key: secret", "\"subtasks\":3"},
         {"a: &a {default: 2}\nparallelism: {default: 5, <<: *a}", "\"subtasks\":5"},
@@ -72,8 +73,9 @@ UNIT_TEST(settings_become_fields_or_a_cause)
     expect_result("a: b: c\nparallelism:\n  default: 2", true, "line 1: column 5");
 }
 
-UNIT_TEST(settings_are_found_in_deployments_and_scripts)
+static void settings_are_found_in_deployments_and_scripts(void **state)
 {
+    (void)state;
 #define MAP "apiVersion: v1\nkind: ConfigMap\ndata:\n"
     static const char *const cases[][2] = {
         {MAP "  config.yaml: |\n    parallelism:\n      default: 6\n    s3.key: secret",
@@ -115,8 +117,9 @@ UNIT_TEST(settings_are_found_in_deployments_and_scripts)
     }
 }
 
-UNIT_TEST(any_nesting_and_spelling_gives_the_same_interval)
+static void any_nesting_and_spelling_gives_the_same_interval(void **state)
 {
+    (void)state;
     static const char *const spellings[] = {"%u000", "%us", "%u Seconds", "'%u000 ms'", "PT%uS"};
     struct text_pool texts = {0};
     for (uint64_t seed = 1; seed <= 500; seed++) {
@@ -144,8 +147,9 @@ UNIT_TEST(any_nesting_and_spelling_gives_the_same_interval)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(durations_follow_flink)
+static void durations_follow_flink(void **state)
 {
+    (void)state;
     static const char *const wrong[] = {"", "1.5 s", "-1", "s", "1 week", "P", "P1DT", "PT1S1M"};
     nanos duration = 0;
     for (size_t i = 0; i < ARRAY_COUNT(wrong); i++) {
@@ -157,7 +161,7 @@ UNIT_TEST(durations_follow_flink)
     assert_int_equal(duration, TIME_NEVER);
 }
 
-UNIT_TEST(commands_apply_the_file_and_pass_it_to_replay)
+static void commands_apply_the_file_and_pass_it_to_replay(void **state)
 {
     assert_int_equal(workshop_open(state), 0);
     struct workshop *workshop = *state;
@@ -176,8 +180,9 @@ UNIT_TEST(commands_apply_the_file_and_pass_it_to_replay)
     assert_int_equal(workshop_close(state), 0);
 }
 
-UNIT_TEST(a_job_keeps_the_settings_that_can_be_used)
+static void a_job_keeps_the_settings_that_can_be_used(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct flink_settings settings = {0};
     flink_settings_of_entries(&texts, NULL, &settings);
@@ -191,3 +196,11 @@ UNIT_TEST(a_job_keeps_the_settings_that_can_be_used)
     assert_non_null(strstr(text_copy(&texts, settings.overlay), "\"interval_ms\":300000"));
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(flink_settings,
+          TEST(a_job_keeps_the_settings_that_can_be_used),
+          TEST(settings_become_fields_or_a_cause),
+          TEST(settings_are_found_in_deployments_and_scripts),
+          TEST(any_nesting_and_spelling_gives_the_same_interval),
+          TEST(durations_follow_flink),
+          TEST(commands_apply_the_file_and_pass_it_to_replay))

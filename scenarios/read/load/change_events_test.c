@@ -61,8 +61,9 @@ event_text(struct text_pool *texts, uint64_t dialect, size_t kind, const char *r
                              row);
 }
 
-UNIT_TEST(every_envelope_gives_the_same_changes)
+static void every_envelope_gives_the_same_changes(void **state)
 {
+    (void)state;
     static const char *const kinds[] = {"+I", "+U", "-D"};
     static const char *const keys[] = {"after.id", "payload.after.id", "id", "data.id"};
     for (uint64_t seed = 0; seed < 200; seed++) {
@@ -82,8 +83,9 @@ UNIT_TEST(every_envelope_gives_the_same_changes)
     }
 }
 
-UNIT_TEST(special_files_are_read_or_refused)
+static void special_files_are_read_or_refused(void **state)
 {
+    (void)state;
 #define INSERT "{'op':'c','after':{'id':1},'source':{'table':'a'}}\n"
     static const char *const cases[][3] = {
         {"[{'type':'UPDATE','data':[{'id':2,'v':5},{'id':3,'v':6}],'old':[{'id':1},{'v':0}]}]",
@@ -109,7 +111,7 @@ UNIT_TEST(special_files_are_read_or_refused)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(check_sends_changes_and_first_rows)
+static void check_sends_changes_and_first_rows(void **state)
 {
     assert_int_equal(workshop_open(state), 0);
     struct workshop *workshop = *state;
@@ -140,3 +142,8 @@ UNIT_TEST(check_sends_changes_and_first_rows)
     workshop_must(workshop, "\"$SINKPROOF\" replay $(grep -rl file_text out --include=*.json)", 1);
     assert_int_equal(workshop_close(state), 0);
 }
+
+TEST_MAIN(change_events,
+          TEST(every_envelope_gives_the_same_changes),
+          TEST(special_files_are_read_or_refused),
+          TEST(check_sends_changes_and_first_rows))

@@ -164,8 +164,9 @@ static void check_claim(const struct claim *claim)
 }
 
 /* Goal: what ships is complete. Method: load each claim's scenarios and compare. */
-UNIT_TEST(shipped_claims_have_their_scenarios)
+static void shipped_claims_have_their_scenarios(void **state)
 {
+    (void)state;
     static const struct {
         const char *path;
         uint32_t least;
@@ -186,8 +187,9 @@ UNIT_TEST(shipped_claims_have_their_scenarios)
 
 /* Goal: the rows about the decision rule are all there, and name cases in the place of scenarios. That
  * these come out is the matrix's to show, and sim/claims/gate/cases_test.c's. */
-UNIT_TEST(claims_about_the_decision_rule_name_cases)
+static void claims_about_the_decision_rule_name_cases(void **state)
 {
+    (void)state;
     struct claim_set *set = load(GATE);
     assert_int_equal(claims_count(set), 14);
     for (uint32_t i = 0; i < claims_count(set); i++) {
@@ -205,8 +207,9 @@ UNIT_TEST(claims_about_the_decision_rule_name_cases)
 }
 
 /* Goal: fields come through. */
-UNIT_TEST(claim_is_read)
+static void claim_is_read(void **state)
 {
+    (void)state;
     struct claim_set *set = load(CLOUDTASKS);
     const struct claim *claim = claims_find(set, "CT-EO-1");
     assert_non_null(claim);
@@ -241,8 +244,9 @@ UNIT_TEST(claim_is_read)
     "\"scenario\":\"s\",\"small\":\"t\"" more "}"
 
 /* Goal: whatever is wrong has one line with its place. */
-UNIT_TEST(bad_claims_are_one_line)
+static void bad_claims_are_one_line(void **state)
 {
+    (void)state;
     static const struct {
         const char *json;
         const char *part;
@@ -315,8 +319,9 @@ UNIT_TEST(bad_claims_are_one_line)
 
 /* Goal: no cut and no changed byte does harm. Method: those of a real file, of which all claims are
  * alike: every byte of the first ones, and every thirteenth of the others. */
-UNIT_TEST(damaged_file_is_refused_or_valid)
+static void damaged_file_is_refused_or_valid(void **state)
 {
+    (void)state;
     FILE *file = fopen(CLOUDTASKS, "rb");
     assert_non_null(file);
     static uint8_t data[65536];
@@ -342,3 +347,10 @@ UNIT_TEST(damaged_file_is_refused_or_valid)
         }
     }
 }
+
+TEST_MAIN(claims,
+          TEST(shipped_claims_have_their_scenarios),
+          TEST(claims_about_the_decision_rule_name_cases),
+          TEST(claim_is_read),
+          TEST(bad_claims_are_one_line),
+          TEST(damaged_file_is_refused_or_valid))

@@ -17,8 +17,9 @@ static struct bytes make_text(char *text, size_t size, int place, const char *in
     return bytes_of_text(text);
 }
 
-UNIT_TEST(an_escape_is_found_at_every_place)
+static void an_escape_is_found_at_every_place(void **state)
 {
+    (void)state;
     static const char *const escapes[][2] = {{"\\\"", "\""}, {"\\\\", "\\"}, {"\\\\\\\"", "\\\""}};
     for (int place = 0; place < (int)sizeof(PLAIN); place++) {
         for (size_t i = 0; i < ARRAY_COUNT(escapes); i++) {
@@ -37,8 +38,9 @@ UNIT_TEST(an_escape_is_found_at_every_place)
     }
 }
 
-UNIT_TEST(a_bare_quote_or_control_character_is_found_at_every_place)
+static void a_bare_quote_or_control_character_is_found_at_every_place(void **state)
 {
+    (void)state;
     for (int place = 0; place < (int)sizeof(PLAIN); place++) {
         char memory[64];
         assert_int_equal(span_parse(make_text(memory, sizeof(memory), place, "\x1f")).size, 0);
@@ -48,8 +50,9 @@ UNIT_TEST(a_bare_quote_or_control_character_is_found_at_every_place)
     }
 }
 
-UNIT_TEST(a_member_is_found_behind_any_value_and_under_any_spelling)
+static void a_member_is_found_behind_any_value_and_under_any_spelling(void **state)
 {
+    (void)state;
     const struct bytes object = BYTES_LITERAL(
         "{ \"a\" : {\"id\": [1, \"}\"]} , \"i\": \"id,\", \"\": 0 , \"\\u0069d\" : 1.50 }");
     assert_bytes_equal(span_member(object, "id"), BYTES_LITERAL("1.50"));
@@ -57,3 +60,8 @@ UNIT_TEST(a_member_is_found_behind_any_value_and_under_any_spelling)
     assert_int_equal(span_member(object, "ids").size, 0);
     assert_int_equal(span_member(BYTES_LITERAL("[\"id\", 1]"), "id").size, 0);
 }
+
+TEST_MAIN(json_string,
+          TEST(a_member_is_found_behind_any_value_and_under_any_spelling),
+          TEST(an_escape_is_found_at_every_place),
+          TEST(a_bare_quote_or_control_character_is_found_at_every_place))

@@ -46,8 +46,9 @@ static void name_in_code(const struct mark *mark, char code[LINE_BYTES])
 }
 
 /* Goal: a bit means one mark, and a mark's name tells whose it is. */
-UNIT_TEST(marks_are_told_apart)
+static void marks_are_told_apart(void **state)
 {
+    (void)state;
     const struct mark *mark = NULL;
     for (uint32_t i = 0; mark_at(i, &mark); i++) {
         const struct mark *other = NULL;
@@ -80,8 +81,9 @@ static bool is_printed(const char *command, const char *wanted, uint32_t *lines)
 }
 
 /* Goal: what a sink taps can be named in a scenario, beside other marks. */
-UNIT_TEST(phases_of_sinks_are_words)
+static void phases_of_sinks_are_words(void **state)
 {
+    (void)state;
     for (size_t i = 0; i < catalogue_sink_count; i++) {
         const struct sink_type *sink = catalogue_sinks[i];
         assert_in_range(sink->phase_count, 0, 64);
@@ -102,8 +104,9 @@ UNIT_TEST(phases_of_sinks_are_words)
     "grep -oE '\\b(COVER|SOMETIMES)\\([^,;]+, *[A-Z_]+' | sed 's/.*, *//' | sort -u"
 
 /* Goal: the catalogue holds the marks of the code, all of them and no other. */
-UNIT_TEST(the_catalogue_is_what_the_code_marks)
+static void the_catalogue_is_what_the_code_marks(void **state)
 {
+    (void)state;
     const struct mark *mark = NULL;
     uint32_t lines = 0;
     uint32_t count = 0;
@@ -118,8 +121,9 @@ UNIT_TEST(the_catalogue_is_what_the_code_marks)
 }
 
 /* Goal: what no scenario can reach is asked for by the unit test that the catalogue names. */
-UNIT_TEST(a_unit_test_asks_for_what_only_it_reaches)
+static void a_unit_test_asks_for_what_only_it_reaches(void **state)
 {
+    (void)state;
     const struct mark *mark = NULL;
     for (uint32_t i = 0; mark_at(i, &mark); i++) {
         char code[LINE_BYTES];
@@ -139,3 +143,9 @@ UNIT_TEST(a_unit_test_asks_for_what_only_it_reaches)
         }
     }
 }
+
+TEST_MAIN(marks,
+          TEST(marks_are_told_apart),
+          TEST(phases_of_sinks_are_words),
+          TEST(the_catalogue_is_what_the_code_marks),
+          TEST(a_unit_test_asks_for_what_only_it_reaches))

@@ -94,8 +94,9 @@ static struct bytes encode(struct text_pool *texts, uint64_t *seed, const char *
     return (struct bytes){(const uint8_t *)start, (size_t)(to - start)};
 }
 
-UNIT_TEST(layout_and_encoding_do_not_change_the_records)
+static void layout_and_encoding_do_not_change_the_records(void **state)
 {
+    (void)state;
     static const char *const layouts[][3] = {
         {"", "\n", ""},
         {"", "\r\n\r\n", "\r\n\x1a"},
@@ -132,8 +133,9 @@ UNIT_TEST(layout_and_encoding_do_not_change_the_records)
     }
 }
 
-UNIT_TEST(values_and_keys_are_kept_as_written)
+static void values_and_keys_are_kept_as_written(void **state)
 {
+    (void)state;
     static const struct {
         const char *text;
         const char *field;
@@ -158,8 +160,9 @@ UNIT_TEST(values_and_keys_are_kept_as_written)
 }
 
 /* Random cells, written by the rules of RFC 4180 in each dialect, must come back as they were. */
-UNIT_TEST(csv_cells_survive_every_dialect)
+static void csv_cells_survive_every_dialect(void **state)
 {
+    (void)state;
     static const char *const pieces[] = {
         "a", "007", ",", ";", "\t", "\"", "\n", " ", "\xc3\xa9", "\\", "{"};
     static const char *const dialects[][3] = {
@@ -205,8 +208,9 @@ UNIT_TEST(csv_cells_survive_every_dialect)
     }
 }
 
-UNIT_TEST(a_bad_or_ambiguous_file_gets_its_place_and_cause)
+static void a_bad_or_ambiguous_file_gets_its_place_and_cause(void **state)
 {
+    (void)state;
     static const char *const cases[][3] = {
         {"{}\r\n{\"a\":\"caf\xe9\"}", NULL, "line 2, column 10: not valid UTF-8"},
         {"\xff\xfe\x01\xd8\x01\x01", NULL, "not valid UTF-16"},
@@ -238,3 +242,9 @@ UNIT_TEST(a_bad_or_ambiguous_file_gets_its_place_and_cause)
         scenario_give_all(&parsed.store);
     }
 }
+
+TEST_MAIN(record_file,
+          TEST(layout_and_encoding_do_not_change_the_records),
+          TEST(values_and_keys_are_kept_as_written),
+          TEST(csv_cells_survive_every_dialect),
+          TEST(a_bad_or_ambiguous_file_gets_its_place_and_cause))

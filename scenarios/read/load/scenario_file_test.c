@@ -33,7 +33,7 @@ static void assert_shows(struct workshop *shop, const char *name, const char *se
     json_decref(expected);
 }
 
-TEST_IN_WORKSHOP(a_child_patches_its_parent)
+static void a_child_patches_its_parent(void **state)
 {
     struct workshop *shop = *state;
     static const char *const cases[][3] = {
@@ -55,7 +55,7 @@ TEST_IN_WORKSHOP(a_child_patches_its_parent)
     }
 }
 
-TEST_IN_WORKSHOP(variants_nest_and_can_be_extended)
+static void variants_nest_and_can_be_extended(void **state)
 {
     struct workshop *shop = *state;
     save(shop, "x-y.json", "{'a':1,'variants':{'b-c':{'b':2,'variants':{'d':{'a':3}}},'b':{}}}");
@@ -66,7 +66,7 @@ TEST_IN_WORKSHOP(variants_nest_and_can_be_extended)
     workshop_must(shop, "$SINKPROOF show z-d", 2);
 }
 
-TEST_IN_WORKSHOP(broken_inheritance_names_the_cause)
+static void broken_inheritance_names_the_cause(void **state)
 {
     struct workshop *shop = *state;
     static const char *const cases[][2] = {
@@ -88,7 +88,7 @@ TEST_IN_WORKSHOP(broken_inheritance_names_the_cause)
     }
 }
 
-TEST_IN_WORKSHOP(a_records_file_stays_relative_to_the_file_that_names_it)
+static void a_records_file_stays_relative_to_the_file_that_names_it(void **state)
 {
     struct workshop *shop = *state;
     workshop_must(shop, "mkdir base", 0);
@@ -109,7 +109,7 @@ TEST_IN_WORKSHOP(a_records_file_stays_relative_to_the_file_that_names_it)
     scenario_destroy(scenario);
 }
 
-TEST_IN_WORKSHOP(every_reader_takes_files_saved_on_windows)
+static void every_reader_takes_files_saved_on_windows(void **state)
 {
     struct workshop *shop = *state;
     workshop_must(shop,
@@ -126,3 +126,10 @@ TEST_IN_WORKSHOP(every_reader_takes_files_saved_on_windows)
                   "$SINKPROOF rejudge --update t.tape; grep -x '# my note' t.tape",
                   0);
 }
+
+TEST_MAIN(scenario_file,
+          WORKSHOP_TEST(a_child_patches_its_parent),
+          WORKSHOP_TEST(variants_nest_and_can_be_extended),
+          WORKSHOP_TEST(broken_inheritance_names_the_cause),
+          WORKSHOP_TEST(a_records_file_stays_relative_to_the_file_that_names_it),
+          WORKSHOP_TEST(every_reader_takes_files_saved_on_windows))

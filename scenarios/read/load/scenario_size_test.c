@@ -54,8 +54,9 @@ static void assert_holds(struct large *large, uint64_t seed)
     assert_true(result->effects >= large->scenario->config.job.log->record_count);
 }
 
-UNIT_TEST(wide_long_and_heavy_runs_hold)
+static void wide_long_and_heavy_runs_hold(void **state)
 {
+    (void)state;
     static const char *const cases[] = {
         TASKS "'workload':{'records':600},'engine':{'subtasks':256,'routing':'round_robin','"
               "chained':false}",
@@ -75,8 +76,9 @@ UNIT_TEST(wide_long_and_heavy_runs_hold)
     }
 }
 
-UNIT_TEST(a_writer_writes_to_300_tables_and_closes_them)
+static void a_writer_writes_to_300_tables_and_closes_them(void **state)
 {
+    (void)state;
     static const char *const modes[] = {"'bigquery-exactly-once'",
                                         "'bigquery-at-least-once'",
                                         ("'bigquery-file-loads','options':{'staging_path':'gs://"
@@ -103,8 +105,9 @@ UNIT_TEST(a_writer_writes_to_300_tables_and_closes_them)
     }
 }
 
-UNIT_TEST(faults_reach_the_second_half_of_a_long_run)
+static void faults_reach_the_second_half_of_a_long_run(void **state)
 {
+    (void)state;
     struct large large = {0};
     open_large(&large, TASKS "'workload':{'records':1200},'faults':{'kinds':['crash']}");
     uint32_t late_crashes = 0;
@@ -123,8 +126,9 @@ UNIT_TEST(faults_reach_the_second_half_of_a_long_run)
     close_large(&large);
 }
 
-UNIT_TEST(a_budget_that_is_too_small_is_named)
+static void a_budget_that_is_too_small_is_named(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {TASKS "'workload':{'records':80000},'budgets':{'arena_bytes':65536}",
          "budgets.arena_bytes"},
@@ -139,3 +143,9 @@ UNIT_TEST(a_budget_that_is_too_small_is_named)
         close_large(&large);
     }
 }
+
+TEST_MAIN(scenario_size,
+          TEST(wide_long_and_heavy_runs_hold),
+          TEST(a_writer_writes_to_300_tables_and_closes_them),
+          TEST(faults_reach_the_second_half_of_a_long_run),
+          TEST(a_budget_that_is_too_small_is_named))

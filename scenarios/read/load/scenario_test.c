@@ -169,8 +169,9 @@ static void key_in_ns(enum field_id field, char key[64])
 /* --- reading ------------------------------------------------------------------------------------- */
 
 /* Goal: what a file leaves out has the default of fields.def. Method: the smallest scenario. */
-UNIT_TEST(smallest_scenario_has_defaults)
+static void smallest_scenario_has_defaults(void **state)
 {
+    (void)state;
     json_t *root = smallest();
     char *text = json_dumps(root, 0);
     struct scenario *scenario = read_valid(bytes_of_text(text));
@@ -200,8 +201,9 @@ UNIT_TEST(smallest_scenario_has_defaults)
 }
 
 /* Goal: no cut of a file is taken for a whole one. Method: cut a real one at every byte. */
-UNIT_TEST(truncated_scenario_is_one_line)
+static void truncated_scenario_is_one_line(void **state)
 {
+    (void)state;
     const struct bytes json = read_shipped(EXACTLY_ONCE);
     size_t end = json.size;
     while (json.data[end - 1] == '\n') {
@@ -221,8 +223,9 @@ UNIT_TEST(truncated_scenario_is_one_line)
 
 /* Goal: a damaged file is refused with one line, or is another valid scenario. Method: change every
  * byte of a real one in four ways. */
-UNIT_TEST(changed_byte_is_one_line_or_valid)
+static void changed_byte_is_one_line_or_valid(void **state)
 {
+    (void)state;
     static const uint8_t changes[] = {0x01, 0x20, 0x80, 0xff};
     const struct bytes json = read_shipped(EXACTLY_ONCE);
     uint8_t *copy = malloc(json.size);
@@ -246,8 +249,9 @@ UNIT_TEST(changed_byte_is_one_line_or_valid)
 }
 
 /* Goal: each number has the bounds that the table states. Method: one beyond each of them. */
-UNIT_TEST(number_out_of_range_is_refused)
+static void number_out_of_range_is_refused(void **state)
 {
+    (void)state;
     for (uint32_t i = 1; i < FIELD_COUNT; i++) {
         const struct field *field = &scenario_fields[i];
         const bool is_number =
@@ -269,8 +273,9 @@ UNIT_TEST(number_out_of_range_is_refused)
 
 /* Goal: no value of another type is taken. Method: each field with a value of every JSON type that
  * it does not have. */
-UNIT_TEST(value_of_another_type_is_refused)
+static void value_of_another_type_is_refused(void **state)
 {
+    (void)state;
     for (uint32_t i = 1; i < FIELD_COUNT; i++) {
         if (is_in_list((enum field_id)i)) {
             continue;
@@ -293,8 +298,9 @@ UNIT_TEST(value_of_another_type_is_refused)
 }
 
 /* Goal: a duration without a unit, or with another one, is never guessed. */
-UNIT_TEST(wrong_unit_is_refused)
+static void wrong_unit_is_refused(void **state)
 {
+    (void)state;
     static const char *const units[] = {"", "_s", "_us", "_min", "_h"};
     for (uint32_t i = 1; i < FIELD_COUNT; i++) {
         if (scenario_fields[i].type != FIELD_TYPE_DURATION) {
@@ -313,8 +319,9 @@ UNIT_TEST(wrong_unit_is_refused)
 }
 
 /* Goal: the two units mean the same duration. */
-UNIT_TEST(milliseconds_and_nanoseconds_agree)
+static void milliseconds_and_nanoseconds_agree(void **state)
 {
+    (void)state;
     static const char *const keys[] = {"delay_ms", "delay_ns"};
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
         json_t *root = smallest();
@@ -331,8 +338,9 @@ UNIT_TEST(milliseconds_and_nanoseconds_agree)
 }
 
 /* Goal: a key that is given twice is an error, also under two units. */
-UNIT_TEST(duplicate_key_is_refused)
+static void duplicate_key_is_refused(void **state)
 {
+    (void)state;
     assert_refused("{\"schema\":1,\"schema\":1}", "duplicate object key");
     assert_refused("{\"schema\":1,\"sink\":{\"type\":\"a\"},\"sink\":{\"type\":\"a\"}}",
                    "duplicate object key");
@@ -342,8 +350,9 @@ UNIT_TEST(duplicate_key_is_refused)
 }
 
 /* Goal: an unknown key is an error at every level, and the line lists the known ones. */
-UNIT_TEST(unknown_key_is_refused_with_the_known_ones)
+static void unknown_key_is_refused_with_the_known_ones(void **state)
 {
+    (void)state;
     for (uint32_t i = 1; i < FIELD_COUNT; i++) {
         if (scenario_fields[i].type == FIELD_TYPE_OBJECT) {
             assert_value_refused((enum field_id)(i + 1), "surprise", json_integer(1));
@@ -361,8 +370,9 @@ UNIT_TEST(unknown_key_is_refused_with_the_known_ones)
 }
 
 /* Goal: what must be given and is not has a line of its own. */
-UNIT_TEST(missing_field_is_refused)
+static void missing_field_is_refused(void **state)
 {
+    (void)state;
     assert_refused("{}", "schema: missing");
     assert_refused("{\"schema\":1}", "sink: missing");
     assert_refused("{\"schema\":1,\"sink\":{}}", "sink.type: missing");
@@ -373,8 +383,9 @@ UNIT_TEST(missing_field_is_refused)
 }
 
 /* Goal: a file of a later format is told apart from a wrong one. */
-UNIT_TEST(later_version_is_told_apart)
+static void later_version_is_told_apart(void **state)
 {
+    (void)state;
     struct scenario_fault fault;
     const char *json = "{\"schema\":2,\"something\":{}}";
     assert_int_equal(read_refused(bytes_of_text(json), &fault), ERR_VERSION);
@@ -382,8 +393,9 @@ UNIT_TEST(later_version_is_told_apart)
 }
 
 /* Goal: the parser's recursion is bounded by us. */
-UNIT_TEST(deep_nesting_is_refused)
+static void deep_nesting_is_refused(void **state)
 {
+    (void)state;
     char json[4096];
     memset(json, '[', sizeof(json) - 1);
     json[sizeof(json) - 1] = '\0';
@@ -393,8 +405,9 @@ UNIT_TEST(deep_nesting_is_refused)
 }
 
 /* Goal: names are looked up, and a wrong one lists the right ones. Method: every kind of name. */
-UNIT_TEST(unknown_name_is_refused_with_the_known_ones)
+static void unknown_name_is_refused_with_the_known_ones(void **state)
 {
+    (void)state;
     static const struct {
         const char *more;
         const char *part;
@@ -470,8 +483,9 @@ UNIT_TEST(unknown_name_is_refused_with_the_known_ones)
 }
 
 /* Goal: what a message shows of a file cannot break its line. */
-UNIT_TEST(message_stays_one_line)
+static void message_stays_one_line(void **state)
 {
+    (void)state;
     assert_refused("{\"schema\":1,\"line\\nbreak\\u001b\":1}", "line?break?: unknown key");
     char json[2048];
     (void)snprintf(json, sizeof(json), "{\"schema\":1,\"%01000d\":1}", 7);
@@ -496,8 +510,9 @@ UNIT_TEST(message_stays_one_line)
 /* --- meaning ------------------------------------------------------------------------------------- */
 
 /* Goal: kinds are taken and taken away from left to right. */
-UNIT_TEST(kinds_are_read_from_left_to_right)
+static void kinds_are_read_from_left_to_right(void **state)
 {
+    (void)state;
     json_t *root = smallest();
     json_t *kinds = json_pack("[s,s,s]", "all", "-crash", "-pause");
     assert_int_equal(json_object_set_new(object_of(root, FIELD_FAULTS_KINDS), "kinds", kinds), 0);
@@ -516,8 +531,9 @@ UNIT_TEST(kinds_are_read_from_left_to_right)
 
 /* Goal: classes of downtime stand in the order of what they cross, and only those that are asked for
  * are offered. */
-UNIT_TEST(downtimes_follow_the_windows)
+static void downtimes_follow_the_windows(void **state)
 {
+    (void)state;
     struct scenario *scenario = load_valid("cloudtasks/exactly-once-ct-eo-3");
     const nanos *downtime = scenario->config.job.downtime;
     const struct judge_facts *facts = &scenario->config.facts;
@@ -538,8 +554,9 @@ UNIT_TEST(downtimes_follow_the_windows)
 }
 
 /* Goal: a regression's tape and digest come through. */
-UNIT_TEST(tape_and_digest_are_read)
+static void tape_and_digest_are_read(void **state)
 {
+    (void)state;
     json_t *root = smallest();
     json_t *lines = json_pack("[s,s,s,s]",
                               "sinkproof-tape 1",
@@ -563,8 +580,9 @@ UNIT_TEST(tape_and_digest_are_read)
 }
 
 /* Goal: --sink and --profile win over the file. */
-UNIT_TEST(options_win_over_the_file)
+static void options_win_over_the_file(void **state)
 {
+    (void)state;
     json_t *root = smallest();
     char *text = json_dumps(root, 0);
     struct sink_type own = *catalogue_sink(BYTES_LITERAL("cloudtasks-exactly-once"));
@@ -583,8 +601,9 @@ UNIT_TEST(options_win_over_the_file)
 
 /* Goal: a sink that calls several services has a model of each. Method: one that names another service,
  * with models by default, as listed, and with one left out. */
-UNIT_TEST(each_service_of_the_sink_has_a_model)
+static void each_service_of_the_sink_has_a_model(void **state)
 {
+    (void)state;
     static const char *const jsons[] = {
         "{\"schema\":1,\"sink\":{\"type\":\"generic-staged\"}}",
         "{\"schema\":1,\"sink\":{\"type\":\"generic-staged\"},\"models\":"
@@ -616,8 +635,9 @@ UNIT_TEST(each_service_of_the_sink_has_a_model)
 }
 
 /* Goal: the profile that the command line asks for decides how long a name may be held (T4). */
-UNIT_TEST(the_profile_moves_the_latest_release)
+static void the_profile_moves_the_latest_release(void **state)
 {
+    (void)state;
     static const char json[] =
         "{\"schema\":1,\"sink\":{\"type\":\"cloudtasks-exactly-once\",\"options\":{"
         "\"queue\":\"projects/p/locations/l/queues/q\"}},\"models\":[{\"type\":\"cloudtasks\","
@@ -640,8 +660,9 @@ UNIT_TEST(the_profile_moves_the_latest_release)
 
 /* Goal: a scenario names marks of any kind, and a sink that stands in for its own is not asked for
  * the phases of the other. */
-UNIT_TEST(marks_that_must_be_reached_are_read)
+static void marks_that_must_be_reached_are_read(void **state)
 {
+    (void)state;
     static const char *const names[] = {"link.paused",
                                         "cloudtasks.name_live",
                                         "cloudtasks-exactly-once.queue_read",
@@ -678,8 +699,9 @@ UNIT_TEST(marks_that_must_be_reached_are_read)
 
 /* Goal: everything that is shipped can be read, and says what it is there to reach; a job that is refused
  * reaches nothing. */
-UNIT_TEST(every_shipped_scenario_loads_and_says_what_it_must_reach)
+static void every_shipped_scenario_loads_and_says_what_it_must_reach(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     const char *const *names = NULL;
     size_t count = 0;
@@ -701,8 +723,9 @@ UNIT_TEST(every_shipped_scenario_loads_and_says_what_it_must_reach)
 }
 
 /* Goal: a scenario is found by path, and by name with and without its ending. */
-UNIT_TEST(scenario_is_found_by_path_and_by_name)
+static void scenario_is_found_by_path_and_by_name(void **state)
 {
+    (void)state;
     static const char *const names[] = {"cloudtasks/exactly-once",
                                         "cloudtasks/exactly-once.json",
                                         "scenarios/cloudtasks/exactly-once.json",
@@ -725,8 +748,9 @@ UNIT_TEST(scenario_is_found_by_path_and_by_name)
 /* --- documentation ------------------------------------------------------------------------------- */
 
 /* Goal: the documentation names every field once, with its bounds and default. */
-UNIT_TEST(documentation_has_every_field)
+static void documentation_has_every_field(void **state)
 {
+    (void)state;
     static uint8_t text[65536];
     struct byte_writer writer;
     byte_writer_init(&writer, text, sizeof(text) - 1);
@@ -752,3 +776,29 @@ UNIT_TEST(documentation_has_every_field)
                     "cannot be written |\n");
     assert_contains(document, "| `workload.seed` | \"0x...\" | 0x1 | ");
 }
+
+TEST_MAIN(scenario,
+          TEST(smallest_scenario_has_defaults),
+          TEST(truncated_scenario_is_one_line),
+          TEST(changed_byte_is_one_line_or_valid),
+          TEST(number_out_of_range_is_refused),
+          TEST(value_of_another_type_is_refused),
+          TEST(wrong_unit_is_refused),
+          TEST(milliseconds_and_nanoseconds_agree),
+          TEST(duplicate_key_is_refused),
+          TEST(unknown_key_is_refused_with_the_known_ones),
+          TEST(missing_field_is_refused),
+          TEST(later_version_is_told_apart),
+          TEST(deep_nesting_is_refused),
+          TEST(unknown_name_is_refused_with_the_known_ones),
+          TEST(message_stays_one_line),
+          TEST(kinds_are_read_from_left_to_right),
+          TEST(downtimes_follow_the_windows),
+          TEST(tape_and_digest_are_read),
+          TEST(options_win_over_the_file),
+          TEST(each_service_of_the_sink_has_a_model),
+          TEST(the_profile_moves_the_latest_release),
+          TEST(marks_that_must_be_reached_are_read),
+          TEST(every_shipped_scenario_loads_and_says_what_it_must_reach),
+          TEST(scenario_is_found_by_path_and_by_name),
+          TEST(documentation_has_every_field))

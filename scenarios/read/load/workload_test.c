@@ -71,8 +71,9 @@ static uint32_t count_trait(const struct source_log *log, uint8_t trait)
 /* --- generated ----------------------------------------------------------------------------------- */
 
 /* Goal: ids, splits and positions are consistent, for every count of records and splits. */
-UNIT_TEST(records_of_a_split_are_contiguous)
+static void records_of_a_split_are_contiguous(void **state)
 {
+    (void)state;
     for (uint32_t count = 1; count < 40; count++) {
         for (uint32_t splits = 1; splits <= 7; splits++) {
             struct workload_options options = plain;
@@ -95,8 +96,9 @@ UNIT_TEST(records_of_a_split_are_contiguous)
 }
 
 /* Goal: values begin with the record id and are all different; digests are theirs. */
-UNIT_TEST(value_begins_with_the_record_id)
+static void value_begins_with_the_record_id(void **state)
 {
+    (void)state;
     struct made made;
     generate(&made, &plain);
     for (uint32_t i = 0; i < 16; i++) {
@@ -117,8 +119,9 @@ UNIT_TEST(value_begins_with_the_record_id)
 }
 
 /* Goal: the same options give the same records, another seed others. */
-UNIT_TEST(records_depend_on_the_seed_alone)
+static void records_depend_on_the_seed_alone(void **state)
 {
+    (void)state;
     struct made first;
     struct made second;
     struct made other;
@@ -143,8 +146,9 @@ UNIT_TEST(records_depend_on_the_seed_alone)
 }
 
 /* Goal: equal payloads are equal, and the judge is told. */
-UNIT_TEST(equal_payloads_are_equal)
+static void equal_payloads_are_equal(void **state)
 {
+    (void)state;
     struct workload_options options = plain;
     options.equal_payloads = true;
     struct made made;
@@ -157,8 +161,9 @@ UNIT_TEST(equal_payloads_are_equal)
 }
 
 /* Goal: a share is met exactly, to one record, and a record has one trait at most. */
-UNIT_TEST(shares_are_met_exactly)
+static void shares_are_met_exactly(void **state)
 {
+    (void)state;
     for (uint64_t seed = 1; seed < 50; seed++) {
         struct workload_options options = plain;
         options.record_count = 240;
@@ -187,8 +192,9 @@ UNIT_TEST(shares_are_met_exactly)
 }
 
 /* Goal: a tenth of the records is the one before it, byte for byte, and its own split's. */
-UNIT_TEST(repeats_are_the_record_before_them)
+static void repeats_are_the_record_before_them(void **state)
 {
+    (void)state;
     for (uint64_t seed = 1; seed < 20; seed++) {
         struct workload_options options = plain;
         options.record_count = 400;
@@ -213,8 +219,9 @@ UNIT_TEST(repeats_are_the_record_before_them)
 }
 
 /* Goal: shared keys are as many as asked for, and the skew favours the first one. */
-UNIT_TEST(shared_keys_follow_count_and_skew)
+static void shared_keys_follow_count_and_skew(void **state)
 {
+    (void)state;
     struct workload_options options = plain;
     options.record_count = 400;
     options.keys = WORKLOAD_KEYS_SHARED;
@@ -240,8 +247,9 @@ UNIT_TEST(shared_keys_follow_count_and_skew)
 }
 
 /* Goal: a key is inserted before it is changed; with inserts, nothing is changed. */
-UNIT_TEST(change_follows_an_insert_of_its_key)
+static void change_follows_an_insert_of_its_key(void **state)
 {
+    (void)state;
     struct workload_options options = plain;
     options.record_count = 200;
     options.keys = WORKLOAD_KEYS_SHARED;
@@ -264,8 +272,9 @@ UNIT_TEST(change_follows_an_insert_of_its_key)
 /* --- the user's own ------------------------------------------------------------------------------ */
 
 /* Goal: lines come through in order of splits; blank lines and endings do not matter. */
-UNIT_TEST(lines_become_records)
+static void lines_become_records(void **state)
 {
+    (void)state;
     struct made made;
     assert_int_equal(read_lines(&made,
                                 "{\"value\":\"b\",\"split\":1,\"key\":\"k\",\"change\":\"-D\"}\r\n"
@@ -289,8 +298,9 @@ UNIT_TEST(lines_become_records)
 }
 
 /* Goal: values that come twice are noticed. */
-UNIT_TEST(repeated_value_is_noticed)
+static void repeated_value_is_noticed(void **state)
 {
+    (void)state;
     struct made made;
     assert_int_equal(read_lines(&made, "{\"value\":\"a\"}\n{\"value\":\"a\",\"split\":1}\n"),
                      ERR_OK);
@@ -299,8 +309,9 @@ UNIT_TEST(repeated_value_is_noticed)
 }
 
 /* Goal: a bad line is named with its number, in one line. */
-UNIT_TEST(bad_line_is_named)
+static void bad_line_is_named(void **state)
 {
+    (void)state;
     static const struct {
         const char *lines;
         const char *message;
@@ -341,8 +352,9 @@ UNIT_TEST(bad_line_is_named)
 /* --- the index ----------------------------------------------------------------------------------- */
 
 /* Goal: whatever was found before, and wherever it leads to guess, each digest gives its record. */
-UNIT_TEST(guesses_change_no_answer)
+static void guesses_change_no_answer(void **state)
 {
+    (void)state;
     struct made made = {0};
     struct reader reader = {.name = "test", .fault = &made.fault, .memory = &made.store};
     struct record_index index = {0};
@@ -364,8 +376,9 @@ UNIT_TEST(guesses_change_no_answer)
 
 /* Goal: digests that meet in one slot are kept apart, the first of equal ones stays, and an unknown
  * one is nobody's. */
-UNIT_TEST(index_finds_what_was_added)
+static void index_finds_what_was_added(void **state)
 {
+    (void)state;
     struct made made = {0};
     struct reader reader = {.name = "test", .fault = &made.fault, .memory = &made.store};
     struct record_index index = {0};
@@ -382,3 +395,18 @@ UNIT_TEST(index_finds_what_was_added)
     assert_int_equal(record_index_find(&index, 4u << 4), 0);
     give_back(&made);
 }
+
+TEST_MAIN(workload,
+          TEST(records_of_a_split_are_contiguous),
+          TEST(value_begins_with_the_record_id),
+          TEST(records_depend_on_the_seed_alone),
+          TEST(equal_payloads_are_equal),
+          TEST(shares_are_met_exactly),
+          TEST(repeats_are_the_record_before_them),
+          TEST(shared_keys_follow_count_and_skew),
+          TEST(change_follows_an_insert_of_its_key),
+          TEST(lines_become_records),
+          TEST(repeated_value_is_noticed),
+          TEST(bad_line_is_named),
+          TEST(index_finds_what_was_added),
+          TEST(guesses_change_no_answer))

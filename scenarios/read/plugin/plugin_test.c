@@ -50,7 +50,7 @@ static void check_change(struct workshop *workshop, const struct change *change,
 
 /* Goal: what can be seen of a plugin before a run is one line with path, value seen and value wanted,
  * and status 2. Method: types with one member wrong, and objects that are none. */
-TEST_IN_WORKSHOP(a_plugin_that_does_not_fit_is_one_line)
+static void a_plugin_that_does_not_fit_is_one_line(void **state)
 {
     static const struct {
         const char *old;
@@ -120,7 +120,7 @@ TEST_IN_WORKSHOP(a_plugin_that_does_not_fit_is_one_line)
 
 /* Goal: a plugin whose messages lie otherwise than the host's is refused, not run. Method: the tables
  * of a generic.def with one line changed. */
-TEST_IN_WORKSHOP(a_plugin_with_other_tables_is_one_line)
+static void a_plugin_with_other_tables_is_one_line(void **state)
 {
     static const struct {
         const char *old;
@@ -163,7 +163,7 @@ TEST_IN_WORKSHOP(a_plugin_with_other_tables_is_one_line)
 
 /* Goal: a sink that crashes, hangs, leaks or breaks the contract costs its runs and not the sweep, and
  * is named with a seed and the command that replays it. */
-TEST_IN_WORKSHOP(misbehaviour_is_told_with_its_seed)
+static void misbehaviour_is_told_with_its_seed(void **state)
 {
     static const struct change changes[] = {
         {.name = "quits",
@@ -213,7 +213,7 @@ TEST_IN_WORKSHOP(misbehaviour_is_told_with_its_seed)
     }
 }
 
-TEST_IN_WORKSHOP(a_crash_and_a_hang_are_told_with_their_seeds)
+static void a_crash_and_a_hang_are_told_with_their_seeds(void **state)
 {
     static const struct change crash = {
         .name = "crashes",
@@ -243,7 +243,7 @@ TEST_IN_WORKSHOP(a_crash_and_a_hang_are_told_with_their_seeds)
 
 /* Goal: a sink that uses more than its state, the time and the event is caught as such, with status
  * 3. Method: one for each thing that it must not use. */
-TEST_IN_WORKSHOP(nondeterminism_is_status_3_with_a_seed)
+static void nondeterminism_is_status_3_with_a_seed(void **state)
 {
     static const struct change changes[] = {
         {.name = "globals",
@@ -288,7 +288,7 @@ TEST_IN_WORKSHOP(nondeterminism_is_status_3_with_a_seed)
 }
 
 /* Goal: a plugin that is in order is told so by the same commands. */
-TEST_IN_WORKSHOP(a_good_plugin_is_as_expected)
+static void a_good_plugin_is_as_expected(void **state)
 {
     struct workshop *workshop = *state;
     workshop_make_kit(workshop);
@@ -315,7 +315,7 @@ TEST_IN_WORKSHOP(a_good_plugin_is_as_expected)
 /* Goal: --break stops a debugger before the event, in the run, and the run can go on into the sink.
  * Method: without a debugger the signal ends the process; with gdb, if it is there, a breakpoint in
  * the plugin is met behind the stop. */
-TEST_IN_WORKSHOP(break_stops_before_the_event)
+static void break_stops_before_the_event(void **state)
 {
     struct workshop *workshop = *state;
     const char *replay = "\"$SINKPROOF\" replay scenario.json --sink ./good.so --seed 3 --until 30";
@@ -342,3 +342,12 @@ TEST_IN_WORKSHOP(break_stops_before_the_event)
     workshop_says(workshop, "sink.c:");
     workshop_says(workshop, "seed 3, ");
 }
+
+TEST_MAIN(plugin,
+          WORKSHOP_TEST(a_plugin_that_does_not_fit_is_one_line),
+          WORKSHOP_TEST(a_plugin_with_other_tables_is_one_line),
+          WORKSHOP_TEST(misbehaviour_is_told_with_its_seed),
+          WORKSHOP_TEST(a_crash_and_a_hang_are_told_with_their_seeds),
+          WORKSHOP_TEST(nondeterminism_is_status_3_with_a_seed),
+          WORKSHOP_TEST(a_good_plugin_is_as_expected),
+          WORKSHOP_TEST(break_stops_before_the_event))

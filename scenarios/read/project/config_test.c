@@ -27,8 +27,9 @@ static const char *line_of(struct text_pool *texts, const struct project_check *
     return line;
 }
 
-UNIT_TEST(a_check_has_its_keys_and_the_defaults_that_it_does_not_replace)
+static void a_check_has_its_keys_and_the_defaults_that_it_does_not_replace(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct document file = {.texts = &texts, .path = "f"};
     const struct project_check *one = project_config_parse(&file, BYTES_LITERAL(FILE_OF_TWO));
@@ -43,8 +44,9 @@ UNIT_TEST(a_check_has_its_keys_and_the_defaults_that_it_does_not_replace)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(ordinary_yaml_means_what_it_says)
+static void ordinary_yaml_means_what_it_says(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"command: >\n      a\n      b \\\n      c\n        d\n", "x <a> <b> <c> <d>"},
         {"command: |\n      a \\\n      \"b \\\"c\" d\\ e\n", "x <a> <b \"c> <d e>"},
@@ -71,8 +73,9 @@ UNIT_TEST(ordinary_yaml_means_what_it_says)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_variable_may_use_earlier_ones)
+static void a_variable_may_use_earlier_ones(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct document file = {.texts = &texts, .path = "f"};
     const struct project_check *check = project_config_parse(
@@ -84,8 +87,9 @@ UNIT_TEST(a_variable_may_use_earlier_ones)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_mistake_is_refused_with_its_line)
+static void a_mistake_is_refused_with_its_line(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"", "f: the file is empty"},
         {"check: {}", "f:1: check: unknown key"},
@@ -117,8 +121,9 @@ UNIT_TEST(a_mistake_is_refused_with_its_line)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_damaged_file_gives_checks_or_one_line)
+static void a_damaged_file_gives_checks_or_one_line(void **state)
 {
+    (void)state;
     for (size_t at = 0; at < strlen(FILE_OF_TWO); at++) {
         for (const char *byte = "\n :'[{-#$\\>"; *byte != '\0'; byte++) {
             char text[] = FILE_OF_TWO;
@@ -132,3 +137,10 @@ UNIT_TEST(a_damaged_file_gives_checks_or_one_line)
         }
     }
 }
+
+TEST_MAIN(config,
+          TEST(a_check_has_its_keys_and_the_defaults_that_it_does_not_replace),
+          TEST(ordinary_yaml_means_what_it_says),
+          TEST(a_variable_may_use_earlier_ones),
+          TEST(a_mistake_is_refused_with_its_line),
+          TEST(a_damaged_file_gives_checks_or_one_line))

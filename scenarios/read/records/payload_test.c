@@ -41,8 +41,9 @@ static const char *keys_in(struct text_pool *pool, struct bytes data, const char
                                              : "unreadable";
 }
 
-UNIT_TEST(text_is_read_in_its_usual_packings)
+static void text_is_read_in_its_usual_packings(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {" {\"id\": \"a\"}\n", "a "},
         {"\xef\xbb\xbf{\"id\":1}", "1 "},
@@ -91,8 +92,9 @@ UNIT_TEST(text_is_read_in_its_usual_packings)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(binary_formats_are_read_also_in_base64)
+static void binary_formats_are_read_also_in_base64(void **state)
 {
+    (void)state;
     const struct bytes samples[] = {BYTES_LITERAL(GZIP),
                                     BYTES_LITERAL(ZLIB),
                                     BYTES_LITERAL(AVRO),
@@ -111,8 +113,9 @@ UNIT_TEST(binary_formats_are_read_also_in_base64)
 }
 
 /* No part of a file may pass for the whole. */
-UNIT_TEST(a_file_that_is_cut_off_is_damaged)
+static void a_file_that_is_cut_off_is_damaged(void **state)
 {
+    (void)state;
     const struct bytes samples[] = {
         BYTES_LITERAL(GZIP), BYTES_LITERAL(AVRO), {parquet_sample, sizeof(parquet_sample)}};
     for (size_t i = 0; i < ARRAY_COUNT(samples); i++) {
@@ -127,8 +130,9 @@ UNIT_TEST(a_file_that_is_cut_off_is_damaged)
     }
 }
 
-UNIT_TEST(changed_bytes_give_rows_or_a_problem)
+static void changed_bytes_give_rows_or_a_problem(void **state)
 {
+    (void)state;
     const struct bytes samples[] = {
         BYTES_LITERAL(GZIP),
         BYTES_LITERAL(AVRO),
@@ -153,8 +157,9 @@ UNIT_TEST(changed_bytes_give_rows_or_a_problem)
     assert_in_range(unread, 1, seeds - 1);
 }
 
-UNIT_TEST(layers_have_a_limit)
+static void layers_have_a_limit(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     struct bytes data = BYTES_LITERAL("{\"id\":1}");
     for (uint32_t layers = 1; layers <= 9; layers++) {
@@ -163,3 +168,10 @@ UNIT_TEST(layers_have_a_limit)
     }
     text_pool_fini(&pool);
 }
+
+TEST_MAIN(payload,
+          TEST(text_is_read_in_its_usual_packings),
+          TEST(binary_formats_are_read_also_in_base64),
+          TEST(a_file_that_is_cut_off_is_damaged),
+          TEST(changed_bytes_give_rows_or_a_problem),
+          TEST(layers_have_a_limit))

@@ -10,8 +10,9 @@
 #include <string.h>
 
 /* Goal: a tape finds a site by its key. Method: keys strictly ascend, and all are found. */
-UNIT_TEST(sites_ascend_by_key)
+static void sites_ascend_by_key(void **state)
 {
+    (void)state;
     const struct choice_registry *registry = catalogue_registry();
     assert_true(registry->site_count > 15);
     for (size_t i = 0; i < registry->site_count; i++) {
@@ -35,8 +36,9 @@ static bool is_word(const char *text, const char *extra)
 }
 
 /* Goal: names can stand on a tape and mean one thing. */
-UNIT_TEST(names_are_unique_words)
+static void names_are_unique_words(void **state)
 {
+    (void)state;
     const struct choice_registry *registry = catalogue_registry();
     for (size_t i = 0; i < registry->site_count; i++) {
         const struct choice_site *site = registry->sites[i];
@@ -56,8 +58,9 @@ UNIT_TEST(names_are_unique_words)
 
 /* Goal: a menu fits its mask, index 0 is calm, and every other outcome is licensed by a clause or is
  * order or latency, which no clause forbids. */
-UNIT_TEST(outcomes_are_licensed)
+static void outcomes_are_licensed(void **state)
 {
+    (void)state;
     const struct choice_registry *registry = catalogue_registry();
     for (size_t i = 0; i < registry->site_count; i++) {
         const struct choice_site *site = registry->sites[i];
@@ -85,8 +88,9 @@ UNIT_TEST(outcomes_are_licensed)
 }
 
 /* Goal: what a model draws from can be replayed. */
-UNIT_TEST(sites_of_models_are_registered)
+static void sites_of_models_are_registered(void **state)
 {
+    (void)state;
     for (size_t i = 0; i < catalogue_model_count; i++) {
         const struct model_type *model = catalogue_models[i];
         for (size_t k = 0; k < model->site_count; k++) {
@@ -123,8 +127,9 @@ static void check_options(const struct sink_option *options, size_t count)
 
 /* Goal: sinks and models can be found by name, a sink by an unmistakable beginning, too, and their
  * option tables are sound. */
-UNIT_TEST(sinks_and_models_are_found_by_name)
+static void sinks_and_models_are_found_by_name(void **state)
 {
+    (void)state;
     for (size_t i = 0; i < catalogue_sink_count; i++) {
         const struct sink_type *sink = catalogue_sinks[i];
         assert_ptr_equal(catalogue_sink(bytes_of_text(sink->name)), sink);
@@ -145,3 +150,10 @@ UNIT_TEST(sinks_and_models_are_found_by_name)
     assert_null(catalogue_sink(BYTES_LITERAL("cloudtasks-exactly-once-more")));
     assert_null(catalogue_model(BYTES_LITERAL("cloud")));
 }
+
+TEST_MAIN(catalogue,
+          TEST(sites_ascend_by_key),
+          TEST(names_are_unique_words),
+          TEST(outcomes_are_licensed),
+          TEST(sites_of_models_are_registered),
+          TEST(sinks_and_models_are_found_by_name))

@@ -29,8 +29,9 @@ static void check_name(const struct failure_table *table, const struct failure *
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_name_means_one_sourced_entry_at_a_destination)
+static void a_name_means_one_sourced_entry_at_a_destination(void **state)
 {
+    (void)state;
     for_each_entry(check_name);
 }
 
@@ -57,8 +58,9 @@ static void check_site(const struct failure_table *table, const struct failure *
     }
 }
 
-UNIT_TEST(an_entry_at_a_site_is_a_documented_outcome_there)
+static void an_entry_at_a_site_is_a_documented_outcome_there(void **state)
 {
+    (void)state;
     for_each_entry(check_site);
 }
 
@@ -86,8 +88,9 @@ static void check_calls(const struct failure_table *table, const struct failure 
     }
 }
 
-UNIT_TEST(entries_name_only_methods_that_exist)
+static void entries_name_only_methods_that_exist(void **state)
 {
+    (void)state;
     for_each_entry(check_calls);
 }
 
@@ -106,7 +109,14 @@ static void check_other_effect(const struct failure_table *table, const struct f
 }
 
 /* Otherwise a sink that takes the error for a success would never lose a row. */
-UNIT_TEST(an_ambiguous_error_in_a_response_also_comes_without_effect)
+static void an_ambiguous_error_in_a_response_also_comes_without_effect(void **state)
 {
+    (void)state;
     for_each_entry(check_other_effect);
 }
+
+TEST_MAIN(failures,
+          TEST(a_name_means_one_sourced_entry_at_a_destination),
+          TEST(an_entry_at_a_site_is_a_documented_outcome_there),
+          TEST(an_ambiguous_error_in_a_response_also_comes_without_effect),
+          TEST(entries_name_only_methods_that_exist))

@@ -99,8 +99,9 @@ decode(struct bytes payload, void **block, size_t *block_size, const struct allo
 }
 
 /* Goal: the payload is the canonical form of a task that posts the record's value. */
-UNIT_TEST(payload_is_a_task_with_the_value)
+static void payload_is_a_task_with_the_value(void **state)
 {
+    (void)state;
     struct wired wired;
     wire(&wired, &four, false);
     const struct allocator allocator = allocator_of_malloc();
@@ -131,8 +132,9 @@ UNIT_TEST(payload_is_a_task_with_the_value)
 }
 
 /* Goal: each trait makes its own callback fail, or the service refuse. Method: all records have it. */
-UNIT_TEST(traits_do_what_they_say)
+static void traits_do_what_they_say(void **state)
 {
+    (void)state;
     const struct ratio all = {1, 1};
     for (uint32_t trait = 1; trait <= RECORD_POISON_RESOLVER; trait *= 2) {
         struct workload_options options = four;
@@ -176,8 +178,9 @@ UNIT_TEST(traits_do_what_they_say)
 }
 
 /* Goal: the extractor gives the key, and nothing where there is none. */
-UNIT_TEST(extractor_gives_the_key)
+static void extractor_gives_the_key(void **state)
 {
+    (void)state;
     struct wired wired;
     wire(&wired, &four, true);
     struct bytes id = {0};
@@ -194,8 +197,9 @@ UNIT_TEST(extractor_gives_the_key)
 }
 
 /* Goal: a record that is not from the log is the user's failure, not a read past its end. */
-UNIT_TEST(foreign_record_is_refused)
+static void foreign_record_is_refused(void **state)
 {
+    (void)state;
     struct wired wired;
     wire(&wired, &four, true);
     struct sink_record record = wired.log.records[0].record;
@@ -215,8 +219,9 @@ UNIT_TEST(foreign_record_is_refused)
 
 /* Goal: rows and entries carry the record's value as it is, and what the store is to refuse carries
  * none. */
-UNIT_TEST(generic_payloads_are_values)
+static void generic_payloads_are_values(void **state)
 {
+    (void)state;
     static const struct wiring *const wirings[] = {&wiring_table, &wiring_keyed};
     for (size_t i = 0; i < ARRAY_COUNT(wirings); i++) {
         struct wired wired;
@@ -251,8 +256,9 @@ static uint32_t column_count(struct bytes description, const struct allocator *a
 
 /* Goal: from its position on a record has one more column, what has grown stays so, and rows of before are not
  * changed. Method: each record with each version that may be known. */
-UNIT_TEST(records_grow_at_their_position)
+static void records_grow_at_their_position(void **state)
 {
+    (void)state;
     struct wired wired;
     struct allocator allocator = allocator_of_malloc();
     wire(&wired, &four, false);
@@ -288,8 +294,9 @@ UNIT_TEST(records_grow_at_their_position)
 }
 
 /* Goal: the judge knows how long a unit lives and a commit is remembered. */
-UNIT_TEST(table_windows_follow_the_options)
+static void table_windows_follow_the_options(void **state)
 {
+    (void)state;
     const struct sink_type *sink = catalogue_sink(BYTES_LITERAL("generic-transactional"));
     const struct model_type *model = catalogue_model(BYTES_LITERAL("table"));
     struct wired wired;
@@ -311,8 +318,9 @@ UNIT_TEST(table_windows_follow_the_options)
 }
 
 /* Goal: destinations by split are the model's queues, in turn. */
-UNIT_TEST(destinations_follow_the_splits)
+static void destinations_follow_the_splits(void **state)
 {
+    (void)state;
     struct wired wired;
     wire(&wired, &four, false);
     struct sink_option_value values[64];
@@ -343,8 +351,9 @@ UNIT_TEST(destinations_follow_the_splits)
 }
 
 /* Goal: windows are those that the protocol states for the default options. */
-UNIT_TEST(windows_follow_the_protocol)
+static void windows_follow_the_protocol(void **state)
 {
+    (void)state;
     struct wired wired;
     wire(&wired, &four, false);
     struct wiring_windows windows;
@@ -363,7 +372,7 @@ UNIT_TEST(windows_follow_the_protocol)
 
 /* Goal: the latest release of a name is the last that the model can draw: observed, names outlive a
  * fixed reading by 90 minutes (T4). */
-UNIT_TEST(the_latest_release_counts_what_was_observed)
+static void the_latest_release_counts_what_was_observed(void **state)
 {
     static const struct {
         enum profile profile;
@@ -384,6 +393,7 @@ UNIT_TEST(the_latest_release_counts_what_was_observed)
     };
     struct wired wired;
     struct sink_option_value values[64];
+    (void)state;
     wire(&wired, &four, false);
     assert_true(cloudtasks_model.option_count <= ARRAY_COUNT(values));
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -433,9 +443,10 @@ static void wire_generic(struct wired *wired, struct sink_type *sink, bool by_sp
 
 /* Goal: a generic Put carries the record's key and value, which is recognised, and names the store
  * of its split if there are several. Method: decode what the serializer gives. */
-UNIT_TEST(generic_payload_is_a_put_of_key_and_value)
+static void generic_payload_is_a_put_of_key_and_value(void **state)
 {
     const struct allocator allocator = allocator_of_malloc();
+    (void)state;
     for (uint32_t by_split = 0; by_split < 2; by_split++) {
         struct wired wired;
         struct sink_type sink;
@@ -465,11 +476,12 @@ UNIT_TEST(generic_payload_is_a_put_of_key_and_value)
 }
 
 /* Goal: what a sink of the generic store does not say has a default; what it says counts. */
-UNIT_TEST(generic_windows_follow_the_options)
+static void generic_windows_follow_the_options(void **state)
 {
     struct wired wired;
     struct sink_type sink;
     struct wiring_windows windows;
+    (void)state;
     wire_generic(&wired, &sink, false);
     wiring_generic.windows(&wired.input, &windows);
     assert_int_equal(windows.request_timeout, SECONDS(60));
@@ -483,3 +495,17 @@ UNIT_TEST(generic_windows_follow_the_options)
     assert_int_equal(windows.concurrency_max, 7);
     give_back(&wired);
 }
+
+TEST_MAIN(wiring,
+          TEST(payload_is_a_task_with_the_value),
+          TEST(traits_do_what_they_say),
+          TEST(extractor_gives_the_key),
+          TEST(foreign_record_is_refused),
+          TEST(generic_payloads_are_values),
+          TEST(records_grow_at_their_position),
+          TEST(table_windows_follow_the_options),
+          TEST(destinations_follow_the_splits),
+          TEST(windows_follow_the_protocol),
+          TEST(the_latest_release_counts_what_was_observed),
+          TEST(generic_payload_is_a_put_of_key_and_value),
+          TEST(generic_windows_follow_the_options))

@@ -19,8 +19,9 @@ static void gives(const char *ddl, const char *table, uint32_t index, const char
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(columns_get_edge_values_and_then_none)
+static void columns_get_edge_values_and_then_none(void **state)
 {
+    (void)state;
     gives(SPANNER, "db/T", 2, "{\"Id\":9223372036854775807,\"to\":[\"a\"],\"d\":\"9999-12-31\"}");
     gives(SPANNER, "db/T", SAMPLE_NULLS, "{\"Id\":1,\"to\":null,\"d\":null}");
     gives(SPANNER, "db/T", SAMPLE_MISSING, "{\"Id\":1}");
@@ -31,14 +32,16 @@ UNIT_TEST(columns_get_edge_values_and_then_none)
           "{\"id\":-2147483648,\"N\":\"0\"}");
 }
 
-UNIT_TEST(rows_that_the_table_could_refuse_are_not_made)
+static void rows_that_the_table_could_refuse_are_not_made(void **state)
 {
+    (void)state;
     gives("create table t (id int check (id > 0))", "t", 0, "");
     gives("create table t (id int, a inet not null)", "t", 0, "");
 }
 
-UNIT_TEST(any_text_gives_an_object_or_nothing)
+static void any_text_gives_an_object_or_nothing(void **state)
 {
+    (void)state;
     static const char symbols[] = "(),;`\"\\<' ";
     for (uint64_t seed = 0; seed < 2000; seed++) {
         struct text_pool pool = {0};
@@ -49,3 +52,8 @@ UNIT_TEST(any_text_gives_an_object_or_nothing)
         text_pool_fini(&pool);
     }
 }
+
+TEST_MAIN(ddl_samples,
+          TEST(columns_get_edge_values_and_then_none),
+          TEST(rows_that_the_table_could_refuse_are_not_made),
+          TEST(any_text_gives_an_object_or_nothing))

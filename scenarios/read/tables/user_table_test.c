@@ -24,14 +24,14 @@ static void check_holds(struct workshop *workshop, unsigned seeds)
     }
 }
 
-TEST_IN_WORKSHOP(every_type_is_stored_by_every_method)
+static void every_type_is_stored_by_every_method(void **state)
 {
     workshop_must(*state, COPY_EXAMPLE, 0);
     check_holds(*state, 30);
     workshop_says(*state, "record 5: field lines.price: not a valid NUMERIC");
 }
 
-TEST_IN_WORKSHOP(a_row_that_does_not_fit_goes_to_the_failure_policy)
+static void a_row_that_does_not_fit_goes_to_the_failure_policy(void **state)
 {
     workshop_must(*state, COPY_EXAMPLE " && \"$SINKPROOF\" replay orders.json --seed 0 --trace", 0);
     workshop_says(
@@ -40,7 +40,7 @@ TEST_IN_WORKSHOP(a_row_that_does_not_fit_goes_to_the_failure_policy)
 }
 
 /* Scenarios add columns by these names. A row of NULLs has no bytes, and equal rows are no duplicates. */
-TEST_IN_WORKSHOP(awkward_tables_hold)
+static void awkward_tables_hold(void **state)
 {
     workshop_write(
         *state,
@@ -67,7 +67,7 @@ static void write_nested(struct workshop *workshop, uint32_t levels)
     workshop_write(workshop, "rows.jsonl", row);
 }
 
-TEST_IN_WORKSHOP(records_nest_fifteen_levels_deep)
+static void records_nest_fifteen_levels_deep(void **state)
 {
     write_nested(*state, 15);
     check_holds(*state, 30);
@@ -76,7 +76,7 @@ TEST_IN_WORKSHOP(records_nest_fifteen_levels_deep)
     workshop_says(*state, "more than 15 levels");
 }
 
-TEST_IN_WORKSHOP(keys_are_compared_as_the_table_compares_them)
+static void keys_are_compared_as_the_table_compares_them(void **state)
 {
     workshop_write(
         *state,
@@ -93,7 +93,7 @@ TEST_IN_WORKSHOP(keys_are_compared_as_the_table_compares_them)
     workshop_says(*state, "latest-per-key");
 }
 
-TEST_IN_WORKSHOP(bad_input_is_named)
+static void bad_input_is_named(void **state)
 {
     static const char *const cases[][3] = {
         {"s/BOOLEAN/FLAG/", "bigquery-exactly-once", "field paid: unknown or missing type"},
@@ -118,8 +118,9 @@ TEST_IN_WORKSHOP(bad_input_is_named)
     }
 }
 
-UNIT_TEST(a_wrong_value_is_reported_with_its_field)
+static void a_wrong_value_is_reported_with_its_field(void **state)
 {
+    (void)state;
     struct scenario_store store = {0};
     struct scenario_fault fault;
     struct reader reader = {.fault = &fault, .memory = &store};
@@ -144,3 +145,12 @@ UNIT_TEST(a_wrong_value_is_reported_with_its_field)
         text, "field returnable.start: found NULL, expected \"2024-03-01\" (nearest: record 6)");
     scenario_give_all(&store);
 }
+
+TEST_MAIN(user_table,
+          WORKSHOP_TEST(every_type_is_stored_by_every_method),
+          WORKSHOP_TEST(a_row_that_does_not_fit_goes_to_the_failure_policy),
+          TEST(a_wrong_value_is_reported_with_its_field),
+          WORKSHOP_TEST(awkward_tables_hold),
+          WORKSHOP_TEST(records_nest_fifteen_levels_deep),
+          WORKSHOP_TEST(keys_are_compared_as_the_table_compares_them),
+          WORKSHOP_TEST(bad_input_is_named))

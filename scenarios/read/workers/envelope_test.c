@@ -10,8 +10,9 @@
 
 #include <string.h>
 
-UNIT_TEST(only_a_sample_with_data_at_its_top_is_unwrapped)
+static void only_a_sample_with_data_at_its_top_is_unwrapped(void **state)
 {
+    (void)state;
     static const char *const cases[][3] = {
         {"a,{n}", "a,{n}", "{n}"},
         {"{\"@data\":{\"a\":{n}},\"@key\":{n}}", "{\"a\":{n}}", "{n}"},
@@ -32,8 +33,9 @@ UNIT_TEST(only_a_sample_with_data_at_its_top_is_unwrapped)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_message_without_data_has_the_attributes_of_its_present_sample)
+static void a_message_without_data_has_the_attributes_of_its_present_sample(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     struct feed_envelope envelope;
     struct bytes sample = BYTES_LITERAL("{\"@attributes\": {\"id\": \"a\"}, \"@data\": \"\"}");
@@ -49,8 +51,9 @@ UNIT_TEST(a_message_without_data_has_the_attributes_of_its_present_sample)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_mistake_is_named)
+static void a_mistake_is_named(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"{\"@data\":1,}", "is not JSON"},
         {"{\"@data\":1,\"@attributes\":[]}", "not an object"},
@@ -67,8 +70,9 @@ UNIT_TEST(a_mistake_is_named)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(every_attribute_gets_its_marker_or_there_are_too_many)
+static void every_attribute_gets_its_marker_or_there_are_too_many(void **state)
 {
+    (void)state;
     for (uint32_t seed = 1; seed <= 400; seed++) {
         struct text_pool pool = {0};
         const uint32_t count = (uint32_t)(digest_mix(seed) % (ENVELOPE_ATTRIBUTES_MAX + 5));
@@ -90,3 +94,9 @@ UNIT_TEST(every_attribute_gets_its_marker_or_there_are_too_many)
         text_pool_fini(&pool);
     }
 }
+
+TEST_MAIN(envelope,
+          TEST(a_message_without_data_has_the_attributes_of_its_present_sample),
+          TEST(only_a_sample_with_data_at_its_top_is_unwrapped),
+          TEST(a_mistake_is_named),
+          TEST(every_attribute_gets_its_marker_or_there_are_too_many))

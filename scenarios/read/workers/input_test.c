@@ -79,8 +79,9 @@ static void assert_row(
     assert_int_equal(envelope.joins, marker == id ? 0 : marker);
 }
 
-UNIT_TEST(the_rows_of_a_join_share_their_number_and_time_but_not_their_burst)
+static void the_rows_of_a_join_share_their_number_and_time_but_not_their_burst(void **state)
 {
+    (void)state;
     static const char members[] =
         "\"workload\":{\"records\":7},\"engine\":{\"burst\":1,"
         "\"record_interval_ms\":10000,\"idle_ms\":60000,\"idle_every\":3}";
@@ -103,8 +104,9 @@ UNIT_TEST(the_rows_of_a_join_share_their_number_and_time_but_not_their_burst)
     close_subject(subject);
 }
 
-UNIT_TEST(all_rows_of_a_join_are_bad_or_none)
+static void all_rows_of_a_join_are_bad_or_none(void **state)
 {
+    (void)state;
     struct subject *subject =
         open_subject("\"workload\":{\"records\":30,\"poison\":{\"serializer\":\"1/5\"}}", false);
     const struct source_record *records = subject->scenario->config.job.log->records;
@@ -116,3 +118,7 @@ UNIT_TEST(all_rows_of_a_join_are_bad_or_none)
     assert_in_range(bad, 1, 14);
     close_subject(subject);
 }
+
+TEST_MAIN(worker_input,
+          TEST(the_rows_of_a_join_share_their_number_and_time_but_not_their_burst),
+          TEST(all_rows_of_a_join_are_bad_or_none))

@@ -7,8 +7,9 @@
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
-UNIT_TEST(every_marker_is_found_between_other_digits)
+static void every_marker_is_found_between_other_digits(void **state)
 {
+    (void)state;
     for (uint32_t row = 1; row <= MARKER_ROWS_MAX; row++) {
         struct text_pool pool = {0};
         struct bytes rest = markers_fill(&pool, BYTES_LITERAL("135{n}7 {n}"), row);
@@ -19,8 +20,9 @@ UNIT_TEST(every_marker_is_found_between_other_digits)
     }
 }
 
-UNIT_TEST(a_marker_with_one_wrong_digit_is_none)
+static void a_marker_with_one_wrong_digit_is_none(void **state)
 {
+    (void)state;
     for (uint64_t seed = 1; seed <= 5000; seed++) {
         struct text_pool pool = {0};
         const uint64_t random = digest_mix(seed);
@@ -34,8 +36,9 @@ UNIT_TEST(a_marker_with_one_wrong_digit_is_none)
     }
 }
 
-UNIT_TEST(a_place_keeps_the_form_of_its_value)
+static void a_place_keeps_the_form_of_its_value(void **state)
 {
+    (void)state;
     static const char *const cases[][3] = {
         {"{\"a\":7,\"b\":{\"c\":\"x\"},\"d\":\"12\"}",
          "d,a,b.c,a",
@@ -56,8 +59,9 @@ UNIT_TEST(a_place_keeps_the_form_of_its_value)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(ids_are_suggested_first_and_categories_never)
+static void ids_are_suggested_first_and_categories_never(void **state)
 {
+    (void)state;
     const struct bytes samples[] = {
         BYTES_LITERAL("{\"paid\":3,\"shop_id\":1,\"eventId\":\"a\",\"order\":{\"id\":1}}"),
         BYTES_LITERAL("{\"paid\":4,\"shop_id\":1,\"eventId\":\"b\",\"order\":{\"id\":2}}")};
@@ -68,3 +72,9 @@ UNIT_TEST(ids_are_suggested_first_and_categories_never)
     assert_null(lists[2]);
     text_pool_fini(&pool);
 }
+
+TEST_MAIN(markers,
+          TEST(every_marker_is_found_between_other_digits),
+          TEST(a_marker_with_one_wrong_digit_is_none),
+          TEST(a_place_keeps_the_form_of_its_value),
+          TEST(ids_are_suggested_first_and_categories_never))

@@ -62,8 +62,9 @@ static void expect(const char *sql, const char *const *files)
 
 #define EXPECT(sql, ...) expect(sql, (const char *const[]){__VA_ARGS__, NULL})
 
-UNIT_TEST(each_tool_has_its_order_and_nothing_is_undone)
+static void each_tool_has_its_order_and_nothing_is_undone(void **state)
 {
+    (void)state;
     EXPECT("abcde",
            "R__view.sql",
            "e",
@@ -91,8 +92,9 @@ UNIT_TEST(each_tool_has_its_order_and_nothing_is_undone)
     EXPECT("a\nb\n", "1.sql", "a\n--+goose  DOWN\n!", "2.sql", "b\n--migrate:down\n!");
 }
 
-UNIT_TEST(versions_run_in_the_order_of_their_numbers)
+static void versions_run_in_the_order_of_their_numbers(void **state)
 {
+    (void)state;
     for (uint64_t seed = 1; seed <= 20; seed++) {
         struct folder folder = make_folder();
         const char *sql = "";
@@ -118,8 +120,9 @@ UNIT_TEST(versions_run_in_the_order_of_their_numbers)
     }
 }
 
-UNIT_TEST(an_empty_folder_and_a_binary_file_are_refused)
+static void an_empty_folder_and_a_binary_file_are_refused(void **state)
 {
+    (void)state;
     struct folder folder = make_folder();
     assert_non_null(migrations_read(&folder.texts, folder.place.path).problem_or_null);
     put(&folder, "1.sql", BYTES_LITERAL("SELECT 1;\0DROP"));
@@ -127,3 +130,8 @@ UNIT_TEST(an_empty_folder_and_a_binary_file_are_refused)
         strstr(migrations_read(&folder.texts, folder.place.path).problem_or_null, "1.sql"));
     remove_folder(&folder);
 }
+
+TEST_MAIN(migrations,
+          TEST(each_tool_has_its_order_and_nothing_is_undone),
+          TEST(versions_run_in_the_order_of_their_numbers),
+          TEST(an_empty_folder_and_a_binary_file_are_refused))

@@ -21,27 +21,35 @@ static void expect(const char *path, const char *content, const char *start_or_n
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_broken_line_is_named_with_its_column)
+static void a_broken_line_is_named_with_its_column(void **state)
 {
+    (void)state;
     expect("a.jsonl", GOOD "\r\n{\"id\": \"{n}\",}\r\n", "a.jsonl:3:14: ");
     expect("a.ndjson", "{'id': {n}}", "a.ndjson:1:2: ");
     expect("a.txt", "{\"id\": {n}},\n" GOOD, "a.txt:1:12: ");
     expect("a.jsonl", GOOD "\"id\": {n}}", "a.jsonl:2:");
 }
 
-UNIT_TEST(other_formats_are_left_alone)
+static void other_formats_are_left_alone(void **state)
 {
+    (void)state;
     expect("a.jsonl", GOOD "\n[{n}]\n", NULL);
     expect("a.jsonl", "{n},sale\norder {n}\n", NULL);
     expect("a.edn", "{:id {n}}\n", NULL);
     expect("a.txt", GOOD "ping {n}\n", NULL);
 }
 
-UNIT_TEST(each_truncation_of_a_line_is_an_error)
+static void each_truncation_of_a_line_is_an_error(void **state)
 {
+    (void)state;
     char line[] = GOOD;
     for (size_t size = strlen(GOOD) - 2; size > 0; size--) {
         line[size] = '\0';
         expect("a.jsonl", line, "a.jsonl:1:");
     }
 }
+
+TEST_MAIN(sample_lines,
+          TEST(a_broken_line_is_named_with_its_column),
+          TEST(other_formats_are_left_alone),
+          TEST(each_truncation_of_a_line_is_an_error))

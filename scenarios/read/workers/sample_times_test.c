@@ -20,8 +20,9 @@ static const char *filled(struct text_pool *pool, const char *sample, nanos time
     return text_copy(pool, sample_times_fill(pool, &times, text, time));
 }
 
-UNIT_TEST(each_place_gets_the_time_in_its_own_format)
+static void each_place_gets_the_time_in_its_own_format(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"\"{time}\"", "\"2028-02-29T00:00:05.007Z\""},
         {"{time:s},{time:ns},{time:ms},{time:us}",
@@ -38,8 +39,9 @@ UNIT_TEST(each_place_gets_the_time_in_its_own_format)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_format_that_is_unknown_or_too_short_is_refused_at_its_place)
+static void a_format_that_is_unknown_or_too_short_is_refused_at_its_place(void **state)
 {
+    (void)state;
     static const char *const places[] = {
         "{time:millis}", "{time:HH}", "{time:yyyy-MM-dd'T}", "{time:--------}"};
     struct text_pool pool = {0};
@@ -54,8 +56,9 @@ UNIT_TEST(a_format_that_is_unknown_or_too_short_is_refused_at_its_place)
 }
 
 /* Texts are drawn from the pieces of places, and any that is accepted must come back unchanged. */
-UNIT_TEST(marking_and_showing_give_any_text_back)
+static void marking_and_showing_give_any_text_back(void **state)
 {
+    (void)state;
     static const char *const pieces[] = {
         "{time", ":", "}", "ms", "sql", "yyyy-MM-dd", "'", " ", "\"", "{time}", "{time:s}", "x"};
     uint32_t marked = 0;
@@ -79,8 +82,9 @@ UNIT_TEST(marking_and_showing_give_any_text_back)
     assert_true(marked > 1000);
 }
 
-UNIT_TEST(a_time_that_stands_still_is_found_with_its_place)
+static void a_time_that_stands_still_is_found_with_its_place(void **state)
 {
+    (void)state;
     static const char *const cases[][3] = {
         {"{\"at\":1700000000000}", "1700000000000", "{time:ms}"},
         {"a,1700000000", "1700000000", "{time:s}"},
@@ -95,3 +99,9 @@ UNIT_TEST(a_time_that_stands_still_is_found_with_its_place)
     }
     text_pool_fini(&pool);
 }
+
+TEST_MAIN(sample_times,
+          TEST(each_place_gets_the_time_in_its_own_format),
+          TEST(a_format_that_is_unknown_or_too_short_is_refused_at_its_place),
+          TEST(marking_and_showing_give_any_text_back),
+          TEST(a_time_that_stands_still_is_found_with_its_place))

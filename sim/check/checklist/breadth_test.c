@@ -33,8 +33,9 @@ static void run(struct cell *cell, enum report_reaction reaction)
     cell->shown.reaction = reaction;
 }
 
-UNIT_TEST(a_call_is_named_until_it_has_met_both_failures)
+static void a_call_is_named_until_it_has_met_both_failures(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct cells cells = {.texts = &texts};
     struct cell *final = add(&cells, 0, "denied", GRAVITY_FINAL, true);
@@ -57,8 +58,9 @@ UNIT_TEST(a_call_is_named_until_it_has_met_both_failures)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_missed_failure_is_replaced_by_one_of_its_call_and_kind)
+static void a_missed_failure_is_replaced_by_one_of_its_call_and_kind(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct cells cells = {.texts = &texts};
     struct cell *missed = add(&cells, 0, "denied", GRAVITY_FINAL, true);
@@ -74,8 +76,9 @@ UNIT_TEST(a_missed_failure_is_replaced_by_one_of_its_call_and_kind)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_quick_check_keeps_the_writes_and_what_else_has_room)
+static void a_quick_check_keeps_the_writes_and_what_else_has_room(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct cells cells = {.texts = &texts};
     const struct cell *first_other = add(&cells, 1, "denied", GRAVITY_FINAL, true);
@@ -93,8 +96,9 @@ UNIT_TEST(a_quick_check_keeps_the_writes_and_what_else_has_room)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(each_failure_of_a_write_outlasts_the_budget)
+static void each_failure_of_a_write_outlasts_the_budget(void **state)
 {
+    (void)state;
     static const struct failure failure = {.name = "busy"};
     static const struct failure_table table = {.failures = &failure, .count = 1};
     static const char *const calls[] = {"Put", "GetObject", "Acknowledge"};
@@ -114,3 +118,9 @@ UNIT_TEST(each_failure_of_a_write_outlasts_the_budget)
     cells_fini(&cells);
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(breadth,
+          TEST(each_failure_of_a_write_outlasts_the_budget),
+          TEST(a_quick_check_keeps_the_writes_and_what_else_has_room),
+          TEST(a_call_is_named_until_it_has_met_both_failures),
+          TEST(a_missed_failure_is_replaced_by_one_of_its_call_and_kind))

@@ -35,7 +35,7 @@ static size_t count_cells(json_t *root, const char *key, const char *value)
     return count;
 }
 
-TEST_IN_WORKSHOP(workers_and_shards_give_the_same_table_and_findings)
+static void workers_and_shards_give_the_same_table_and_findings(void **state)
 {
     workshop_must(*state, CHECK_OF("wrong-random-key") "--jobs 1 --out a --json whole", 1);
     workshop_must(*state, CHECK_OF("wrong-random-key") "--jobs 3 --shard 1/2 --json 1", 1);
@@ -60,7 +60,7 @@ TEST_IN_WORKSHOP(workers_and_shards_give_the_same_table_and_findings)
     workshop_says(*state, "reaction");
 }
 
-TEST_IN_WORKSHOP(a_long_checkpoint_interval_leaves_no_moment_out)
+static void a_long_checkpoint_interval_leaves_no_moment_out(void **state)
 {
     static const char *const moments[] = {
         "during a restore", "in mid-stream", "while a checkpoint waits", "at the end of input"};
@@ -80,7 +80,7 @@ TEST_IN_WORKSHOP(a_long_checkpoint_interval_leaves_no_moment_out)
 }
 
 /* That cell exists only if the first crash has kept its checkpoint from completing. */
-TEST_IN_WORKSHOP(a_crash_in_a_checkpoint_is_followed_by_a_second_one)
+static void a_crash_in_a_checkpoint_is_followed_by_a_second_one(void **state)
 {
     workshop_must(*state, CHECK_OF("generic-idempotent") "--json r", 0);
     workshop_must(*state,
@@ -90,7 +90,7 @@ TEST_IN_WORKSHOP(a_crash_in_a_checkpoint_is_followed_by_a_second_one)
                   0);
 }
 
-TEST_IN_WORKSHOP(seeds_alone_say_that_they_have_no_checklist)
+static void seeds_alone_say_that_they_have_no_checklist(void **state)
 {
     workshop_must(*state, "\"$SINKPROOF\" check generic-idempotent --seeds 1-20 --json r", 0);
     workshop_says(*state, "in 20 runs");
@@ -99,3 +99,9 @@ TEST_IN_WORKSHOP(seeds_alone_say_that_they_have_no_checklist)
     assert_null(cells_of(root));
     json_decref(root);
 }
+
+TEST_MAIN(checklist,
+          WORKSHOP_TEST(workers_and_shards_give_the_same_table_and_findings),
+          WORKSHOP_TEST(a_long_checkpoint_interval_leaves_no_moment_out),
+          WORKSHOP_TEST(a_crash_in_a_checkpoint_is_followed_by_a_second_one),
+          WORKSHOP_TEST(seeds_alone_say_that_they_have_no_checklist))

@@ -40,7 +40,7 @@ static int build_sinks(void **state)
     return 0;
 }
 
-UNIT_TEST_WITH(an_accepted_finding_passes_and_hides_no_other, build_sinks, workshop_close)
+static void an_accepted_finding_passes_and_hides_no_other(void **state)
 {
     workshop_must(*state, CHECK_SINK "./a.so" QUICK "--accept a.txt --out a", 0);
     workshop_says(*state, " except for ");
@@ -57,7 +57,7 @@ UNIT_TEST_WITH(an_accepted_finding_passes_and_hides_no_other, build_sinks, works
     workshop_must(*state, CHECK_SINK "./a.so --accept absent.txt", 2);
 }
 
-UNIT_TEST_WITH(a_default_check_goes_on_whatever_the_jobs, build_sinks, workshop_close)
+static void a_default_check_goes_on_whatever_the_jobs(void **state)
 {
     workshop_must(*state,
                   "for jobs in 1 3; do " CHECK_SINK "./ab.so --jobs $jobs --out jobs >$jobs.log;"
@@ -66,7 +66,7 @@ UNIT_TEST_WITH(a_default_check_goes_on_whatever_the_jobs, build_sinks, workshop_
                   0);
 }
 
-UNIT_TEST_WITH(a_saved_failure_ends_the_search_only_on_request, build_sinks, workshop_close)
+static void a_saved_failure_ends_the_search_only_on_request(void **state)
 {
     workshop_must(*state, "cp a.so sink.so && " CHECK_SINK "./sink.so" QUICK "--out saved", 1);
     workshop_must(*state, "cp ab.so sink.so && " CHECK_SINK "./sink.so --out saved >again.log", 1);
@@ -77,9 +77,7 @@ UNIT_TEST_WITH(a_saved_failure_ends_the_search_only_on_request, build_sinks, wor
     workshop_says(*state, "the saved failure of seed");
 }
 
-UNIT_TEST_WITH(saved_failures_belong_to_their_sink_whatever_their_names,
-               build_sinks,
-               workshop_close)
+static void saved_failures_belong_to_their_sink_whatever_their_names(void **state)
 {
     workshop_must(*state, CHECK_SINK "./correct.so" QUICK "--out a >other.log", 0);
     workshop_must(*state, "grep 'of another program (.*a.so)' other.log", 0);
@@ -96,7 +94,7 @@ UNIT_TEST_WITH(saved_failures_belong_to_their_sink_whatever_their_names,
 }
 
 /* The second check has the same finding from the file alone, and must say the same of it. */
-TEST_IN_WORKSHOP(a_saved_failure_is_reported_like_the_run_that_it_came_from)
+static void a_saved_failure_is_reported_like_the_run_that_it_came_from(void **state)
 {
     workshop_must(*state,
                   "for report in found saved; do " CHECK_SINK
@@ -111,7 +109,7 @@ TEST_IN_WORKSHOP(a_saved_failure_is_reported_like_the_run_that_it_came_from)
 }
 
 /* Up to 0.8.0, a file did not record what the user had fixed. This condition depends on a variable of the rules. */
-TEST_IN_WORKSHOP(an_old_failure_outside_a_condition_blames_no_correct_sink)
+static void an_old_failure_outside_a_condition_blames_no_correct_sink(void **state)
 {
     workshop_must(
         *state,
@@ -127,7 +125,7 @@ TEST_IN_WORKSHOP(an_old_failure_outside_a_condition_blames_no_correct_sink)
 }
 
 /* Such a file of 0.8.0 lacks the stop that its lifted condition allows. */
-TEST_IN_WORKSHOP(an_old_failure_keeps_the_stop_that_a_condition_allows)
+static void an_old_failure_keeps_the_stop_that_a_condition_allows(void **state)
 {
     workshop_must(*state,
                   "mkdir old && cp "
@@ -137,7 +135,7 @@ TEST_IN_WORKSHOP(an_old_failure_keeps_the_stop_that_a_condition_allows)
     workshop_says(*state, "stream-ttl.json still fails, but only with");
 }
 
-TEST_IN_WORKSHOP(no_saved_failure_is_skipped_silently)
+static void no_saved_failure_is_skipped_silently(void **state)
 {
     workshop_must(*state, CHECK_SINK "wrong-eager-commit --stop-at any --shrink-for 0s", 1);
     workshop_write(*state,
@@ -166,7 +164,7 @@ TEST_IN_WORKSHOP(no_saved_failure_is_skipped_silently)
     workshop_says(*state, "sinkproof-failures/good/cut.json");
 }
 
-UNIT_TEST_WITH(a_baseline_tells_one_loss_from_another, build_sinks, workshop_close)
+static void a_baseline_tells_one_loss_from_another(void **state)
 {
     workshop_must(*state, CHECK_SINK "./a.so" QUICK "--baseline a.json --out base", 0);
     workshop_must(*state, CHECK_SINK "./b.so" QUICK "--baseline a.json --out base", 1);
@@ -180,7 +178,7 @@ UNIT_TEST_WITH(a_baseline_tells_one_loss_from_another, build_sinks, workshop_clo
     workshop_says(*state, "not tested: the baseline has no ids");
 }
 
-UNIT_TEST_WITH(shards_merge_by_cause, build_sinks, workshop_close)
+static void shards_merge_by_cause(void **state)
 {
     workshop_must(*state,
                   "part() { " CHECK_SINK "./ab.so" QUICK "\"$@\"; };"
@@ -193,7 +191,7 @@ UNIT_TEST_WITH(shards_merge_by_cause, build_sinks, workshop_close)
                   0);
 }
 
-UNIT_TEST_WITH(all_formats_name_new_and_accepted_findings, build_sinks, workshop_close)
+static void all_formats_name_new_and_accepted_findings(void **state)
 {
     workshop_must(*state,
                   CHECK_SINK "./ab.so" QUICK "--accept a.txt --out formats --json r.json"
@@ -207,3 +205,26 @@ UNIT_TEST_WITH(all_formats_name_new_and_accepted_findings, build_sinks, workshop
                   " ! sed '/<pre>/,/<.pre>/d' r.md | grep -F '[ticket](x)'",
                   0);
 }
+
+#define WITH_SINKS(test) cmocka_unit_test_setup_teardown(test, build_sinks, workshop_close)
+TEST_MAIN(
+    findings,
+    WITH_SINKS(an_accepted_finding_passes_and_hides_no_other),
+    WITH_SINKS(a_default_check_goes_on_whatever_the_jobs),
+    WITH_SINKS(a_saved_failure_ends_the_search_only_on_request),
+    WITH_SINKS(saved_failures_belong_to_their_sink_whatever_their_names),
+    cmocka_unit_test_setup_teardown(a_saved_failure_is_reported_like_the_run_that_it_came_from,
+                                    workshop_open,
+                                    workshop_close),
+    cmocka_unit_test_setup_teardown(an_old_failure_outside_a_condition_blames_no_correct_sink,
+                                    workshop_open,
+                                    workshop_close),
+    cmocka_unit_test_setup_teardown(an_old_failure_keeps_the_stop_that_a_condition_allows,
+                                    workshop_open,
+                                    workshop_close),
+    cmocka_unit_test_setup_teardown(no_saved_failure_is_skipped_silently,
+                                    workshop_open,
+                                    workshop_close),
+    WITH_SINKS(a_baseline_tells_one_loss_from_another),
+    WITH_SINKS(shards_merge_by_cause),
+    WITH_SINKS(all_formats_name_new_and_accepted_findings))

@@ -42,7 +42,7 @@ static struct report_violation violation_with(const char *cause, const char *nam
                                      .cause_or_null = cause};
 }
 
-UNIT_TEST(a_finding_matches_by_version_id_and_signs)
+static void a_finding_matches_by_version_id_and_signs(void **state)
 {
     static const struct {
         struct known_subject subject;
@@ -63,18 +63,20 @@ UNIT_TEST(a_finding_matches_by_version_id_and_signs)
         {{" shop-1.1.jar", "'buffer' = '1'", "kafka"}, "loss/flush/not-sent", "OwnWriter", false},
         {{" shop-1.1.jar", "'buffer' = '1'", "kafka"}, NULL, "ShopWriter", false},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         const struct report_violation violation = violation_with(cases[i].cause, cases[i].names);
         assert_int_equal(known_bug_matches(&bug, &cases[i].subject, &violation), cases[i].matches);
     }
 }
 
-UNIT_TEST(a_match_needs_the_code_and_the_destination)
+static void a_match_needs_the_code_and_the_destination(void **state)
 {
     static const char *const stack[] = {"at com.shop.ShopWriter.flush(ShopWriter.java:7)"};
     static const struct report_source own = {.file = "example/ShopWriter.java", .words = ""};
     struct known_subject subject = {" shop-1.1.jar", "'buffer'", "bigquery"};
     struct report_violation violation = violation_with("loss/flush/not-sent", "ShopWriter");
+    (void)state;
     assert_false(known_bug_matches(&bug, &subject, &violation));
     subject.model = "kafka";
     assert_true(known_bug_matches(&bug, &subject, &violation));
@@ -87,11 +89,12 @@ UNIT_TEST(a_match_needs_the_code_and_the_destination)
     assert_true(known_bug_matches(&bug, &subject, &violation));
 }
 
-UNIT_TEST(a_match_needs_the_settings_oracles_and_upgrade)
+static void a_match_needs_the_settings_oracles_and_upgrade(void **state)
 {
     const struct known_subject subject = {" shop-1.1.jar", "'buffer'", "kafka"};
     struct report_violation violation = violation_with("loss/flush/not-sent", "ShopWriter");
     struct known_bug rule = bug;
+    (void)state;
     rule.settings = "engine.runtime=batch";
     assert_false(known_bug_matches(&rule, &subject, &violation));
     violation.settings_or_null = "workload.records=2, engine.runtime=batch";
@@ -113,7 +116,7 @@ UNIT_TEST(a_match_needs_the_settings_oracles_and_upgrade)
 
 /* Each rule meets the id of every planted bug, with its own jar and destination. The table of
  * cases does the same with real runs. A bug of the engine shows with any sink. */
-TEST_IN_WORKSHOP(no_planted_bug_is_taken_for_a_known_one)
+static void no_planted_bug_is_taken_for_a_known_one(void **state)
 {
     struct workshop *workshop = *state;
     struct text_pool *texts = &workshop->texts;
@@ -145,10 +148,11 @@ TEST_IN_WORKSHOP(no_planted_bug_is_taken_for_a_known_one)
     assert_true(alike > 0);
 }
 
-UNIT_TEST(a_match_gets_three_lines_and_a_reason)
+static void a_match_gets_three_lines_and_a_reason(void **state)
 {
     struct text_pool texts = {0};
     struct report_violation violation = violation_with("loss/flush/not-sent", "");
+    (void)state;
     known_bug_annotate(&texts, &bug, &violation);
     assert_int_equal(violation.known_count, 3);
     assert_non_null(strstr(violation.known[1], "unconfirmed"));
@@ -157,7 +161,7 @@ UNIT_TEST(a_match_gets_three_lines_and_a_reason)
     text_pool_fini(&texts);
 }
 
-TEST_IN_WORKSHOP(the_subject_has_the_jars_and_the_options_of_the_table)
+static void the_subject_has_the_jars_and_the_options_of_the_table(void **state)
 {
     struct workshop *workshop = *state;
     struct text_pool *texts = &workshop->texts;
@@ -176,7 +180,7 @@ TEST_IN_WORKSHOP(the_subject_has_the_jars_and_the_options_of_the_table)
     assert_non_null(strstr(known_subject_of(texts, &worker, NULL).jars, " a.jar jdbc.jar"));
 }
 
-TEST_IN_WORKSHOP(each_bug_is_complete)
+static void each_bug_is_complete(void **state)
 {
     struct workshop *workshop = *state;
     for (const struct known_bug *at = known_bugs; at < known_bugs + known_bug_count; at++) {
@@ -193,10 +197,20 @@ TEST_IN_WORKSHOP(each_bug_is_complete)
 }
 
 /* If this fails, run `make known-bugs-table`. */
-TEST_IN_WORKSHOP(the_page_is_current)
+static void the_page_is_current(void **state)
 {
     workshop_must(*state,
                   "\"$SINKPROOF\" list known-bugs | \"$ROOT/tools/docs/bugs-page\" |"
                   " diff \"$ROOT/docs/bugs.md\" -",
                   0);
 }
+
+TEST_MAIN(known_bugs,
+          TEST(a_match_needs_the_code_and_the_destination),
+          WORKSHOP_TEST(no_planted_bug_is_taken_for_a_known_one),
+          TEST(a_finding_matches_by_version_id_and_signs),
+          TEST(a_match_needs_the_settings_oracles_and_upgrade),
+          TEST(a_match_gets_three_lines_and_a_reason),
+          WORKSHOP_TEST(the_subject_has_the_jars_and_the_options_of_the_table),
+          WORKSHOP_TEST(each_bug_is_complete),
+          WORKSHOP_TEST(the_page_is_current))

@@ -51,7 +51,7 @@ static void check(struct workshop *workshop, const char *methods, const char *fl
         status);
 }
 
-TEST_IN_WORKSHOP(an_exception_from_close_restarts_a_job_that_has_finished)
+static void an_exception_from_close_restarts_a_job_that_has_finished(void **state)
 {
     check(*state, "    def close(self): raise KeyError('pool')\n", "", 1);
     workshop_says(*state, "exception: KeyError");
@@ -68,7 +68,7 @@ TEST_IN_WORKSHOP(an_exception_from_close_restarts_a_job_that_has_finished)
     workshop_says(*state, "close threw AssertionError");
 }
 
-TEST_IN_WORKSHOP(an_exception_from_close_is_ignored_in_a_cancelled_task)
+static void an_exception_from_close_is_ignored_in_a_cancelled_task(void **state)
 {
     check(*state, "    def close(self): assert not self.rows\n", "--seeds 1-30 --verbose", 0);
     workshop_says(*state, "flush threw OSError");
@@ -78,7 +78,7 @@ TEST_IN_WORKSHOP(an_exception_from_close_is_ignored_in_a_cancelled_task)
         0);
 }
 
-TEST_IN_WORKSHOP(no_two_rows_see_the_same_time)
+static void no_two_rows_see_the_same_time(void **state)
 {
     check(*state,
           "    last = 0\n"
@@ -91,7 +91,7 @@ TEST_IN_WORKSHOP(no_two_rows_see_the_same_time)
     workshop_says(*state, "restarts that the sink caused: none");
 }
 
-TEST_IN_WORKSHOP(an_outage_outlasts_any_number_of_attempts)
+static void an_outage_outlasts_any_number_of_attempts(void **state)
 {
     check(*state,
           "    def send(self, rows):\n"
@@ -104,7 +104,7 @@ TEST_IN_WORKSHOP(an_outage_outlasts_any_number_of_attempts)
     workshop_says(*state, "data loss");
 }
 
-TEST_IN_WORKSHOP(a_silent_service_outlasts_a_patient_sink)
+static void a_silent_service_outlasts_a_patient_sink(void **state)
 {
     check(*state,
           "    def send(self, rows):\n"
@@ -118,7 +118,7 @@ TEST_IN_WORKSHOP(a_silent_service_outlasts_a_patient_sink)
     workshop_says(*state, "data loss");
 }
 
-TEST_IN_WORKSHOP(errors_that_clients_do_not_retry_come_early)
+static void errors_that_clients_do_not_retry_come_early(void **state)
 {
     check(*state,
           "    def send(self, rows):\n"
@@ -128,7 +128,7 @@ TEST_IN_WORKSHOP(errors_that_clients_do_not_retry_come_early)
     workshop_says(*state, "data loss");
 }
 
-TEST_IN_WORKSHOP(some_runs_are_large)
+static void some_runs_are_large(void **state)
 {
     check(*state,
           "    def flush(self, end): self.rows and self.send(self.rows); self.rows = []\n",
@@ -143,7 +143,7 @@ TEST_IN_WORKSHOP(some_runs_are_large)
     workshop_says(*state, "data loss");
 }
 
-TEST_IN_WORKSHOP(output_must_not_wait_for_the_end_of_input)
+static void output_must_not_wait_for_the_end_of_input(void **state)
 {
     struct workshop *workshop = *state;
     static const char hoarder[] =
@@ -160,7 +160,7 @@ TEST_IN_WORKSHOP(output_must_not_wait_for_the_end_of_input)
           0);
 }
 
-TEST_IN_WORKSHOP(a_declared_retry_budget_forbids_needless_restarts)
+static void a_declared_retry_budget_forbids_needless_restarts(void **state)
 {
     check(*state, DECLARES("attempts=3"), "--seeds 1-60", 1);
     workshop_says(*state, "no-needless-restart");
@@ -173,7 +173,7 @@ TEST_IN_WORKSHOP(a_declared_retry_budget_forbids_needless_restarts)
           0);
 }
 
-TEST_IN_WORKSHOP(a_sink_that_declares_it_must_give_up)
+static void a_sink_that_declares_it_must_give_up(void **state)
 {
     static const char patient[] = "    def send(self, rows):\n"
                                   "        while self.post(rows) != 200: time.sleep(1800)\n";
@@ -187,7 +187,7 @@ TEST_IN_WORKSHOP(a_sink_that_declares_it_must_give_up)
     workshop_says(*state, "bounded-wait");
 }
 
-TEST_IN_WORKSHOP(what_is_not_tested_is_named_and_cannot_be_set_in_vain)
+static void what_is_not_tested_is_named_and_cannot_be_set_in_vain(void **state)
 {
     check(*state, "    pass\n", "--seeds 1-2 --verbose --json j", 0);
     workshop_says(*state, "more than 4200 rows");
@@ -211,3 +211,16 @@ TEST_IN_WORKSHOP(what_is_not_tested_is_named_and_cannot_be_set_in_vain)
     check(*state, "    pass\n", "--set faults.error_code=BUSY", 2);
     workshop_says(*state, "a gRPC status code");
 }
+
+TEST_MAIN(hosted_rules,
+          WORKSHOP_TEST(an_exception_from_close_restarts_a_job_that_has_finished),
+          WORKSHOP_TEST(an_exception_from_close_is_ignored_in_a_cancelled_task),
+          WORKSHOP_TEST(no_two_rows_see_the_same_time),
+          WORKSHOP_TEST(an_outage_outlasts_any_number_of_attempts),
+          WORKSHOP_TEST(a_silent_service_outlasts_a_patient_sink),
+          WORKSHOP_TEST(errors_that_clients_do_not_retry_come_early),
+          WORKSHOP_TEST(some_runs_are_large),
+          WORKSHOP_TEST(output_must_not_wait_for_the_end_of_input),
+          WORKSHOP_TEST(a_declared_retry_budget_forbids_needless_restarts),
+          WORKSHOP_TEST(a_sink_that_declares_it_must_give_up),
+          WORKSHOP_TEST(what_is_not_tested_is_named_and_cannot_be_set_in_vain))

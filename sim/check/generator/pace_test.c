@@ -27,8 +27,9 @@ static nanos value_of(const char *path, const char *pin, const char *set)
     return value;
 }
 
-UNIT_TEST(rows_are_stretched_unless_they_are_dense)
+static void rows_are_stretched_unless_they_are_dense(void **state)
 {
+    (void)state;
     const char *path = "engine.record_interval";
     const char *steady = DRAWN "engine.record_interval=100ms";
     assert_int_equal(value_of(path, "engine.checkpoint.interval=10s", steady), SECONDS(2));
@@ -40,8 +41,9 @@ UNIT_TEST(rows_are_stretched_unless_they_are_dense)
         MS(1));
 }
 
-UNIT_TEST(a_stretched_checkpoint_stays_within_its_timeout)
+static void a_stretched_checkpoint_stays_within_its_timeout(void **state)
 {
+    (void)state;
     const char *path = "engine.checkpoint.duration";
     assert_int_equal(value_of(path, "engine.checkpoint.interval=10s", DRAWN), SECONDS(5));
     assert_int_equal(value_of(path, "engine.checkpoint.interval=1h", DRAWN), SECONDS(30));
@@ -49,3 +51,7 @@ UNIT_TEST(a_stretched_checkpoint_stays_within_its_timeout)
         value_of(path, "engine.checkpoint.interval=1h", DRAWN "engine.checkpoint.timeout=8s"),
         SECONDS(2));
 }
+
+TEST_MAIN(pace,
+          TEST(rows_are_stretched_unless_they_are_dense),
+          TEST(a_stretched_checkpoint_stays_within_its_timeout))

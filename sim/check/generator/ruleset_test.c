@@ -40,8 +40,9 @@ static const char *value_of(struct fixture *fixture, const struct pick *recipe, 
                           &values[settings_find(&fixture->settings, path)]);
 }
 
-UNIT_TEST(misspelt_and_unnamed_rules_do_not_load)
+static void misspelt_and_unnamed_rules_do_not_load(void **state)
 {
+    (void)state;
     static const struct {
         struct wiring_rule rule;
         const char *error;
@@ -75,8 +76,9 @@ UNIT_TEST(misspelt_and_unnamed_rules_do_not_load)
     }
 }
 
-UNIT_TEST(names_follow_the_users_and_a_siblings_option_does_nothing)
+static void names_follow_the_users_and_a_siblings_option_does_nothing(void **state)
 {
+    (void)state;
     struct fixture fixture;
     load(&fixture,
          "table=a/b/c",
@@ -103,8 +105,9 @@ static const struct wiring_rule calm[] = {
     {0},
 };
 
-UNIT_TEST(a_lifted_condition_keeps_its_oracles_and_shrinks_back)
+static void a_lifted_condition_keeps_its_oracles_and_shrinks_back(void **state)
 {
+    (void)state;
     struct fixture fixture;
     size_t count = 0;
     load(&fixture, NULL, calm);
@@ -119,8 +122,9 @@ UNIT_TEST(a_lifted_condition_keeps_its_oracles_and_shrinks_back)
     text_pool_fini(&fixture.texts);
 }
 
-UNIT_TEST(a_pin_waives_a_common_rule_and_leaves_out_a_rare_one)
+static void a_pin_waives_a_common_rule_and_leaves_out_a_rare_one(void **state)
 {
+    (void)state;
     struct fixture fixture;
     load(&fixture, "engine.zombies=true", calm);
     assert_string_equal(conditions_weigh_pins(&fixture.rules), "");
@@ -136,3 +140,9 @@ UNIT_TEST(a_pin_waives_a_common_rule_and_leaves_out_a_rare_one)
     }
     text_pool_fini(&fixture.texts);
 }
+
+TEST_MAIN(ruleset,
+          TEST(misspelt_and_unnamed_rules_do_not_load),
+          TEST(names_follow_the_users_and_a_siblings_option_does_nothing),
+          TEST(a_lifted_condition_keeps_its_oracles_and_shrinks_back),
+          TEST(a_pin_waives_a_common_rule_and_leaves_out_a_rare_one))

@@ -10,9 +10,10 @@
 #include <inttypes.h>
 
 /* Eight ways to name a row, each with 100 seeded hash functions. */
-UNIT_TEST(only_short_hashes_are_named)
+static void only_short_hashes_are_named(void **state)
 {
     static const uint32_t wanted[] = {32, 33, 48, 0, 0, 0, 0, 0};
+    (void)state;
     for (uint64_t seed = 0; seed < 100; seed++) {
         struct text_pool pool = {0};
         struct bytes names[ARRAY_COUNT(wanted)][SHORT_NAMES_COUNT];
@@ -39,3 +40,5 @@ UNIT_TEST(only_short_hashes_are_named)
     }
     assert_int_equal(short_names_collide_within(32), 80000);
 }
+
+TEST_MAIN(short_names, TEST(only_short_hashes_are_named))

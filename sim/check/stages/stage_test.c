@@ -52,7 +52,7 @@ static bool take_second(void *context, uint64_t index, const struct stage_outcom
     return index == 1;
 }
 
-TEST_IN_WORKSHOP(a_probe_that_counts_is_shrunk_and_replays)
+static void a_probe_that_counts_is_shrunk_and_replays(void **state)
 {
     struct workshop *workshop = *state;
     const char *const name = "generic-idempotent";
@@ -99,3 +99,8 @@ TEST_IN_WORKSHOP(a_probe_that_counts_is_shrunk_and_replays)
     generator_close(generator);
     session_close(&session);
 }
+
+TEST_MAIN(stage,
+          cmocka_unit_test_setup_teardown(a_probe_that_counts_is_shrunk_and_replays,
+                                          workshop_open,
+                                          workshop_close))

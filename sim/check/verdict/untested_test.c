@@ -65,13 +65,14 @@ static const struct ruleset *rules_for(struct subject *subject,
     return pinned_rules_for(subject, service, guarantee, committer, NULL);
 }
 
-UNIT_TEST(every_field_and_model_option_is_varied_or_named)
+static void every_field_and_model_option_is_varied_or_named(void **state)
 {
     static const char *const kinds[][2] = {{"at-least-once", "none"},
                                            {"at-least-once", "subtask"},
                                            {"effectively-once", "none"},
                                            {"exactly-once", "subtask"},
                                            {"exactly-once", "global"}};
+    (void)state;
     uint32_t failures = 0;
     for (size_t i = 0; i < all_service_count; i++) {
         for (size_t k = 0; all_services[i]->hosted_or_null != NULL && k < ARRAY_COUNT(kinds); k++) {
@@ -92,8 +93,9 @@ UNIT_TEST(every_field_and_model_option_is_varied_or_named)
     assert_int_equal(failures, 0);
 }
 
-UNIT_TEST(only_what_is_not_varied_is_listed)
+static void only_what_is_not_varied_is_listed(void **state)
 {
+    (void)state;
     struct subject subject;
     const char *lines =
         untested_lines(rules_for(&subject, &service_pubsub, "exactly-once", "global"));
@@ -106,8 +108,9 @@ UNIT_TEST(only_what_is_not_varied_is_listed)
     text_pool_fini(&subject.texts);
 }
 
-UNIT_TEST(the_default_seeds_have_every_extreme)
+static void the_default_seeds_have_every_extreme(void **state)
 {
+    (void)state;
     struct subject subject;
     (void)rules_for(&subject, &service_pubsub, "at-least-once", "none");
     struct ruleset *rules = &subject.generator.rules;
@@ -138,8 +141,9 @@ UNIT_TEST(the_default_seeds_have_every_extreme)
     text_pool_fini(&subject.texts);
 }
 
-UNIT_TEST(every_kind_of_large_run_is_among_the_first_hundred_seeds)
+static void every_kind_of_large_run_is_among_the_first_hundred_seeds(void **state)
 {
+    (void)state;
     struct subject subject;
     (void)pinned_rules_for(&subject, &service_pubsub, "at-least-once", "none", NULL);
     struct ruleset *rules = &subject.generator.rules;
@@ -158,8 +162,9 @@ UNIT_TEST(every_kind_of_large_run_is_among_the_first_hundred_seeds)
     text_pool_fini(&subject.texts);
 }
 
-UNIT_TEST(an_idle_source_pauses_twice_with_a_fixed_number_of_rows)
+static void an_idle_source_pauses_twice_with_a_fixed_number_of_rows(void **state)
 {
+    (void)state;
     const uint64_t first_idle_seed = 36;
     struct subject subject;
     (void)pinned_rules_for(
@@ -174,8 +179,9 @@ UNIT_TEST(an_idle_source_pauses_twice_with_a_fixed_number_of_rows)
     text_pool_fini(&subject.texts);
 }
 
-UNIT_TEST(a_series_of_cancellations_has_every_timer_on)
+static void a_series_of_cancellations_has_every_timer_on(void **state)
 {
+    (void)state;
     const uint64_t cancellations_seed = 90;
     struct subject subject;
     (void)rules_for(&subject, &service_pubsub, "at-least-once", "none");
@@ -198,3 +204,11 @@ UNIT_TEST(a_series_of_cancellations_has_every_timer_on)
     assert_in_range(defaults_kept, 10, 50);
     text_pool_fini(&subject.texts);
 }
+
+TEST_MAIN(untested,
+          TEST(a_series_of_cancellations_has_every_timer_on),
+          TEST(every_field_and_model_option_is_varied_or_named),
+          TEST(only_what_is_not_varied_is_listed),
+          TEST(an_idle_source_pauses_twice_with_a_fixed_number_of_rows),
+          TEST(every_kind_of_large_run_is_among_the_first_hundred_seeds),
+          TEST(the_default_seeds_have_every_extreme))

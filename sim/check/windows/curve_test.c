@@ -49,8 +49,9 @@ static struct fake *search(nanos limit)
     return fake;
 }
 
-UNIT_TEST(a_limit_below_a_run_without_a_verdict_is_found)
+static void a_limit_below_a_run_without_a_verdict_is_found(void **state)
 {
+    (void)state;
     static const nanos limits[] = {SECONDS(2), MINUTES(15), HOURS(11)};
     for (size_t i = 0; i < ARRAY_COUNT(limits); i++) {
         const nanos limit = limits[i];
@@ -62,17 +63,24 @@ UNIT_TEST(a_limit_below_a_run_without_a_verdict_is_found)
     }
 }
 
-UNIT_TEST(a_limit_among_such_runs_begins_at_the_last_verdict)
+static void a_limit_among_such_runs_begins_at_the_last_verdict(void **state)
 {
+    (void)state;
     struct fake *fake = search(DAYS(3));
     assert_in_range(curve_judged_below(&fake->curve, fake->first_unsafe), HOURS(12), DAYS(1) - 1);
     assert_in_range(fake->curve.count, 4, 9);
     free(fake);
 }
 
-UNIT_TEST(without_harm_no_run_is_added)
+static void without_harm_no_run_is_added(void **state)
 {
+    (void)state;
     struct fake *fake = search(TIME_NEVER);
     assert_int_equal(fake->curve.count, 3);
     free(fake);
 }
+
+TEST_MAIN(curve,
+          TEST(a_limit_below_a_run_without_a_verdict_is_found),
+          TEST(a_limit_among_such_runs_begins_at_the_last_verdict),
+          TEST(without_harm_no_run_is_added))

@@ -70,7 +70,7 @@ static void assert_agreement(struct workshop *workshop,
     check_subject_close(subject);
 }
 
-TEST_IN_WORKSHOP(measured_limits_are_within_two_percent_of_the_formulas)
+static void measured_limits_are_within_two_percent_of_the_formulas(void **state)
 {
     static const struct expectation all[] = {
         {"cloudtasks-exactly-once", NULL, WINDOW_STOPS, TIME_LIMIT_RECOVERY_WINDOW},
@@ -92,7 +92,7 @@ TEST_IN_WORKSHOP(measured_limits_are_within_two_percent_of_the_formulas)
     }
 }
 
-TEST_IN_WORKSHOP(survive_fails_only_beyond_the_window)
+static void survive_fails_only_beyond_the_window(void **state)
 {
     workshop_must(*state, CHECK_NAMED "--survive 59m", 0);
     workshop_must(
@@ -105,19 +105,19 @@ TEST_IN_WORKSHOP(survive_fails_only_beyond_the_window)
     workshop_must(*state, CHECK_NAMED "--survive 366d", 2);
 }
 
-TEST_IN_WORKSHOP(a_declared_window_allows_no_duplicate)
+static void a_declared_window_allows_no_duplicate(void **state)
 {
     workshop_must(*state, CHECK_NAMED "--recovery-window 30m", 1);
 }
 
-TEST_IN_WORKSHOP(merge_keeps_the_windows_of_the_first_shard)
+static void merge_keeps_the_windows_of_the_first_shard(void **state)
 {
     workshop_must(*state, CHECK_NAMED "--survive 1m --shard 1/2 --json 1.json", 0);
     workshop_must(*state, CHECK_NAMED "--survive 1m --shard 2/2 --json 2.json", 0);
     workshop_must(*state, "\"$SINKPROOF\" merge 2.json 1.json | grep -q 'safe for up to 59m'", 0);
 }
 
-TEST_IN_WORKSHOP(timing_and_explore_take_a_sink)
+static void timing_and_explore_take_a_sink(void **state)
 {
     workshop_must(*state,
                   "\"$SINKPROOF\" timing " NAMED
@@ -132,3 +132,10 @@ TEST_IN_WORKSHOP(timing_and_explore_take_a_sink)
     workshop_must(*state, "\"$SINKPROOF\" explore " NAMED "--deviations 1", 0);
     workshop_must(*state, "\"$SINKPROOF\" explore wrong-memory-only --deviations 1", 1);
 }
+
+TEST_MAIN(windows,
+          WORKSHOP_TEST(measured_limits_are_within_two_percent_of_the_formulas),
+          WORKSHOP_TEST(survive_fails_only_beyond_the_window),
+          WORKSHOP_TEST(a_declared_window_allows_no_duplicate),
+          WORKSHOP_TEST(merge_keeps_the_windows_of_the_first_shard),
+          WORKSHOP_TEST(timing_and_explore_take_a_sink))

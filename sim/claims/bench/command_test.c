@@ -5,7 +5,7 @@
 #include "sim/os/workshop_testkit.h"
 #include "sinks/base/test.h"
 
-UNIT_TEST(only_the_named_scenario_is_measured)
+static void only_the_named_scenario_is_measured(void **state)
 {
     assert_int_equal(workshop_open(state), 0);
     struct workshop *workshop = *state;
@@ -17,3 +17,5 @@ UNIT_TEST(only_the_named_scenario_is_measured)
     workshop_says(workshop, "cloudtasks/missing: no such scenario");
     assert_int_equal(workshop_close(state), 0);
 }
+
+TEST_MAIN(bench, TEST(only_the_named_scenario_is_measured))

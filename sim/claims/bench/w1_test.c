@@ -53,7 +53,7 @@ static void assert_row(void **state, struct w1_size size, uint32_t count, struct
     assert_int_equal(actual.unfinished, 0);
 }
 
-UNIT_TEST_WITH(w1_s_gives_the_reference_results, set_up, tear_down)
+static void w1_s_gives_the_reference_results(void **state)
 {
     assert_row(state,
                W1_S,
@@ -62,7 +62,7 @@ UNIT_TEST_WITH(w1_s_gives_the_reference_results, set_up, tear_down)
                    .events = 77494, .dups = 16876, .digest_xor = 0x11a13bdd, .end_sum = 24588763});
 }
 
-UNIT_TEST_WITH(many_runs_of_w1_s_give_the_reference_results, set_up, tear_down)
+static void many_runs_of_w1_s_give_the_reference_results(void **state)
 {
     assert_row(
         state,
@@ -72,7 +72,7 @@ UNIT_TEST_WITH(many_runs_of_w1_s_give_the_reference_results, set_up, tear_down)
             .events = 7665215, .dups = 1647507, .digest_xor = 0xb9adc68a, .end_sum = 2439128683});
 }
 
-UNIT_TEST_WITH(w1_m_gives_the_reference_results, set_up, tear_down)
+static void w1_m_gives_the_reference_results(void **state)
 {
     assert_row(state,
                W1_M,
@@ -81,7 +81,7 @@ UNIT_TEST_WITH(w1_m_gives_the_reference_results, set_up, tear_down)
                    .events = 52873, .dups = 5218, .digest_xor = 0x72a9b012, .end_sum = 5083811});
 }
 
-UNIT_TEST_WITH(many_runs_of_w1_m_give_the_reference_results, set_up, tear_down)
+static void many_runs_of_w1_m_give_the_reference_results(void **state)
 {
     assert_row(
         state,
@@ -91,7 +91,7 @@ UNIT_TEST_WITH(many_runs_of_w1_m_give_the_reference_results, set_up, tear_down)
             .events = 2681847, .dups = 281526, .digest_xor = 0x0038c07d, .end_sum = 247646295});
 }
 
-UNIT_TEST_WITH(w1_l_gives_the_reference_results, set_up, tear_down)
+static void w1_l_gives_the_reference_results(void **state)
 {
     assert_row(state,
                W1_L,
@@ -100,7 +100,7 @@ UNIT_TEST_WITH(w1_l_gives_the_reference_results, set_up, tear_down)
                    .events = 35871, .dups = 1104, .digest_xor = 0x45a58460, .end_sum = 3107763});
 }
 
-UNIT_TEST_WITH(many_runs_of_w1_l_give_the_reference_results, set_up, tear_down)
+static void many_runs_of_w1_l_give_the_reference_results(void **state)
 {
     assert_row(
         state,
@@ -111,7 +111,7 @@ UNIT_TEST_WITH(many_runs_of_w1_l_give_the_reference_results, set_up, tear_down)
 }
 
 /* The results of a sweep are sums over its runs, whatever ran before in the same memory. */
-UNIT_TEST_WITH(a_sweep_is_the_sum_of_its_runs, set_up, tear_down)
+static void a_sweep_is_the_sum_of_its_runs(void **state)
 {
     struct fixture *fixture = *state;
     struct w1_sweep sweep = {.size = W1_M, .seed_from = 7, .count = 5};
@@ -131,7 +131,7 @@ UNIT_TEST_WITH(a_sweep_is_the_sum_of_its_runs, set_up, tear_down)
     assert_int_equal(whole.trace_digest, 0);
 }
 
-UNIT_TEST_WITH(another_seed_is_another_run, set_up, tear_down)
+static void another_seed_is_another_run(void **state)
 {
     struct fixture *fixture = *state;
     struct w1_sweep sweep = {.size = W1_M, .seed_from = 1, .count = 1};
@@ -144,7 +144,7 @@ UNIT_TEST_WITH(another_seed_is_another_run, set_up, tear_down)
     assert_true(first.digest_xor != second.digest_xor);
 }
 
-UNIT_TEST_WITH(pop_push_repeats_its_checksum, set_up_pop_push, tear_down)
+static void pop_push_repeats_its_checksum(void **state)
 {
     struct fixture *fixture = *state;
     static const uint32_t counts[] = {1, 30, 4000};
@@ -153,3 +153,18 @@ UNIT_TEST_WITH(pop_push_repeats_its_checksum, set_up_pop_push, tear_down)
         assert_true(bare == w1_pop_push(&fixture->arena, counts[i], 50000));
     }
 }
+
+#define W1_TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
+
+TEST_MAIN(w1,
+          W1_TEST(w1_s_gives_the_reference_results),
+          W1_TEST(many_runs_of_w1_s_give_the_reference_results),
+          W1_TEST(w1_m_gives_the_reference_results),
+          W1_TEST(many_runs_of_w1_m_give_the_reference_results),
+          W1_TEST(w1_l_gives_the_reference_results),
+          W1_TEST(many_runs_of_w1_l_give_the_reference_results),
+          W1_TEST(a_sweep_is_the_sum_of_its_runs),
+          W1_TEST(another_seed_is_another_run),
+          cmocka_unit_test_setup_teardown(pop_push_repeats_its_checksum,
+                                          set_up_pop_push,
+                                          tear_down))

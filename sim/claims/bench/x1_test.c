@@ -38,8 +38,9 @@ static void end(struct trip *trip)
     free(trip->memory);
 }
 
-UNIT_TEST(the_small_size_has_the_published_counts)
+static void the_small_size_has_the_published_counts(void **state)
 {
+    (void)state;
     struct state_system system;
     struct trip trip;
     assert_true(x1_by_name("x1-s", &system));
@@ -55,8 +56,9 @@ UNIT_TEST(the_small_size_has_the_published_counts)
 
 /* Shards meet many states more than once; what they have seen together is each state once, with the
  * transitions that start there. */
-UNIT_TEST(shards_have_seen_together_what_the_whole_has)
+static void shards_have_seen_together_what_the_whole_has(void **state)
 {
+    (void)state;
     const struct x1_options options = {3, 2, 1, 1, 1, false};
     const struct state_system system = x1_system(&options);
     const struct allocator allocator = allocator_of_malloc();
@@ -77,8 +79,9 @@ UNIT_TEST(shards_have_seen_together_what_the_whole_has)
     end(&whole);
 }
 
-UNIT_TEST(a_checkpoint_that_comes_too_early_is_seen)
+static void a_checkpoint_that_comes_too_early_is_seen(void **state)
 {
+    (void)state;
     const struct x1_options options = {2, 1, 1, 0, 1, true};
     const struct state_system system = x1_system(&options);
     struct trip trip;
@@ -87,11 +90,18 @@ UNIT_TEST(a_checkpoint_that_comes_too_early_is_seen)
     end(&trip);
 }
 
-UNIT_TEST(only_the_published_sizes_have_names)
+static void only_the_published_sizes_have_names(void **state)
 {
+    (void)state;
     struct state_system system;
     assert_true(x1_by_name("x1-m", &system));
     assert_true(x1_by_name("x1-l", &system));
     assert_false(x1_by_name("x1-xl", &system));
     assert_false(x1_by_name("x1", &system));
 }
+
+TEST_MAIN(x1,
+          TEST(the_small_size_has_the_published_counts),
+          TEST(shards_have_seen_together_what_the_whole_has),
+          TEST(a_checkpoint_that_comes_too_early_is_seen),
+          TEST(only_the_published_sizes_have_names))

@@ -25,8 +25,9 @@ static size_t judge_file(struct text_pool *texts, const char *path, struct repor
 }
 
 /* PD-10: verdict, ratios and deciding rule, to the printed digit. */
-UNIT_TEST(every_published_data_set_has_its_verdict)
+static void every_published_data_set_has_its_verdict(void **state)
 {
+    (void)state;
     static const char *const names[] = {"F1",
                                         "F2",
                                         "F3",
@@ -53,8 +54,9 @@ UNIT_TEST(every_published_data_set_has_its_verdict)
 }
 
 /* PD-1 to PD-9 and PD-12. */
-UNIT_TEST(every_boundary_is_on_its_side)
+static void every_boundary_is_on_its_side(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct report_gate_case *cases = NULL;
     assert_in_range(judge_file(&texts, BOUNDARIES, &cases), 30, 60);
@@ -85,8 +87,9 @@ static const char *judge_changed(struct text_pool *texts, const char *old, const
 }
 
 /* Goal: nothing of it is a check that cannot fail. Method: change one thing at a time. */
-UNIT_TEST(whatever_is_changed_shows)
+static void whatever_is_changed_shows(void **state)
 {
+    (void)state;
     static const struct {
         const char *old;
         const char *new;
@@ -111,8 +114,9 @@ UNIT_TEST(whatever_is_changed_shows)
 }
 
 /* PD-14, of what is present: staged tasks keep up with unnamed ones. */
-UNIT_TEST(a_simulated_case_is_run_and_judged)
+static void a_simulated_case_is_run_and_judged(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct report_gate_case record;
     assert_int_equal(cases_judge(&texts, "pd-14-1s", 2, &record), STATUS_OK);
@@ -122,8 +126,9 @@ UNIT_TEST(a_simulated_case_is_run_and_judged)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_case_is_found_by_its_name)
+static void a_case_is_found_by_its_name(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct report_gate_case record;
     assert_int_equal(cases_judge(&texts, "pd-6-capacity", 1, &record), STATUS_OK);
@@ -133,3 +138,10 @@ UNIT_TEST(a_case_is_found_by_its_name)
     assert_int_equal(cases_judge(&texts, "F12", 1, &record), STATUS_USAGE);
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(cases,
+          TEST(every_published_data_set_has_its_verdict),
+          TEST(every_boundary_is_on_its_side),
+          TEST(whatever_is_changed_shows),
+          TEST(a_simulated_case_is_run_and_judged),
+          TEST(a_case_is_found_by_its_name))

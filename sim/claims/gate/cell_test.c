@@ -55,7 +55,7 @@ static struct scenario *scenario_of(struct bench *bench, const struct cell *cell
 }
 
 /* PD-13: 2 payloads, 2 kinds of keys, 3 parallelisms, 3 windows, 3 intervals. */
-UNIT_TEST_WITH(the_grid_of_the_plan_has_108_cells, open_bench, close_bench)
+static void the_grid_of_the_plan_has_108_cells(void **state)
 {
     const struct bench *bench = *state;
     const struct plan_grid *grid = &bench->plan.grid;
@@ -68,7 +68,7 @@ UNIT_TEST_WITH(the_grid_of_the_plan_has_108_cells, open_bench, close_bench)
 
 /* Goal: half of what the current path carries: one request of 15.01 ms and two legs of 2.05 ms at a time
  * are 52.3 records per second. */
-UNIT_TEST_WITH(the_load_is_a_share_of_what_the_current_path_carries, open_bench, close_bench)
+static void the_load_is_a_share_of_what_the_current_path_carries(void **state)
 {
     const struct bench *bench = *state;
     struct cell cell =
@@ -82,7 +82,7 @@ UNIT_TEST_WITH(the_load_is_a_share_of_what_the_current_path_carries, open_bench,
     assert_in_range(cell.records, 2091, 2094);
 }
 
-UNIT_TEST_WITH(a_ceiling_and_the_bytes_of_a_run_bound_the_load, open_bench, close_bench)
+static void a_ceiling_and_the_bytes_of_a_run_bound_the_load(void **state)
 {
     const struct bench *bench = *state;
     struct cell cell =
@@ -99,7 +99,7 @@ UNIT_TEST_WITH(a_ceiling_and_the_bytes_of_a_run_bound_the_load, open_bench, clos
 }
 
 /* Goal: with hot keys one subtask is full first, and what it carries bounds the load. */
-UNIT_TEST_WITH(hot_keys_fill_one_subtask_first, open_bench, close_bench)
+static void hot_keys_fill_one_subtask_first(void **state)
 {
     const struct bench *bench = *state;
     const struct cell_shape even = {1024, PLAN_KEYS_EVEN, 4, 1, SECONDS(1)};
@@ -111,7 +111,7 @@ UNIT_TEST_WITH(hot_keys_fill_one_subtask_first, open_bench, close_bench)
 }
 
 /* Goal: the arms of a cell differ in nothing but what they are (PD-6). */
-UNIT_TEST_WITH(all_arms_of_a_cell_get_the_same_load, open_bench, close_bench)
+static void all_arms_of_a_cell_get_the_same_load(void **state)
 {
     struct bench *bench = *state;
     const struct cell_shape shape = {1024, 0, 4, 16, SECONDS(10)};
@@ -143,7 +143,7 @@ UNIT_TEST_WITH(all_arms_of_a_cell_get_the_same_load, open_bench, close_bench)
     assert_int_equal(digests[0], digests[2]);
 }
 
-UNIT_TEST_WITH(other_costs_are_another_load, open_bench, close_bench)
+static void other_costs_are_another_load(void **state)
 {
     const struct bench *bench = *state;
     struct cell cell =
@@ -157,7 +157,7 @@ UNIT_TEST_WITH(other_costs_are_another_load, open_bench, close_bench)
     assert_int_not_equal(cell_load_digest(&bench->costs, &cell), digest);
 }
 
-UNIT_TEST_WITH(a_base_scenario_that_is_not_there_is_told, open_bench, close_bench)
+static void a_base_scenario_that_is_not_there_is_told(void **state)
 {
     struct bench *bench = *state;
     struct scenario_fault fault = {{0}};
@@ -168,3 +168,14 @@ UNIT_TEST_WITH(a_base_scenario_that_is_not_there_is_told, open_bench, close_benc
     assert_null(cell_json(&bench->texts, &bench->plan, &bench->costs, &cell, &fault));
     assert_non_null(strstr(fault.message, "gate/nothing: no such scenario"));
 }
+
+#define BENCH_TEST(function) cmocka_unit_test_setup_teardown(function, open_bench, close_bench)
+
+TEST_MAIN(cell,
+          BENCH_TEST(the_grid_of_the_plan_has_108_cells),
+          BENCH_TEST(the_load_is_a_share_of_what_the_current_path_carries),
+          BENCH_TEST(a_ceiling_and_the_bytes_of_a_run_bound_the_load),
+          BENCH_TEST(hot_keys_fill_one_subtask_first),
+          BENCH_TEST(all_arms_of_a_cell_get_the_same_load),
+          BENCH_TEST(other_costs_are_another_load),
+          BENCH_TEST(a_base_scenario_that_is_not_there_is_told))

@@ -13,7 +13,7 @@
 /* Goal: what was published of staged tasks, in kind: throughput is kept, and most of an interval is added
  * to p95, which by the rule as written is a decline. And reports are the same, byte for byte, whatever the
  * number of workers. */
-TEST_IN_WORKSHOP(staged_tasks_keep_throughput_and_add_an_interval_whatever_the_jobs)
+static void staged_tasks_keep_throughput_and_add_an_interval_whatever_the_jobs(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(
@@ -29,7 +29,7 @@ TEST_IN_WORKSHOP(staged_tasks_keep_throughput_and_add_an_interval_whatever_the_j
 }
 
 /* Goal: a verdict that is not the expected one is status 1: two repetitions decide nothing. */
-TEST_IN_WORKSHOP(an_inconclusive_cell_ends_with_status_1)
+static void an_inconclusive_cell_ends_with_status_1(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, CELL "--seeds 1-2", 1);
@@ -41,7 +41,7 @@ TEST_IN_WORKSHOP(an_inconclusive_cell_ends_with_status_1)
 }
 
 /* This cell's p95 ratio is 4.23, so doubled latencies move it across the limit of 4. */
-TEST_IN_WORKSHOP(a_verdict_may_depend_on_costs_where_the_plan_says_so)
+static void a_verdict_may_depend_on_costs_where_the_plan_says_so(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -53,7 +53,7 @@ TEST_IN_WORKSHOP(a_verdict_may_depend_on_costs_where_the_plan_says_so)
 
 /* Goal: what was not observed has no verdict, and can be run again from the file that is left. Method: a
  * service that takes longer than a request may. */
-TEST_IN_WORKSHOP(what_was_not_observed_is_left_as_a_scenario)
+static void what_was_not_observed_is_left_as_a_scenario(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -73,7 +73,7 @@ TEST_IN_WORKSHOP(what_was_not_observed_is_left_as_a_scenario)
         0);
 }
 
-TEST_IN_WORKSHOP(the_wrong_word_is_one_line)
+static void the_wrong_word_is_one_line(void **state)
 {
     static const struct {
         const char *words;
@@ -104,7 +104,7 @@ TEST_IN_WORKSHOP(the_wrong_word_is_one_line)
 
 /* Goal: the pictures show what the report says. Method: a cell, whose means stand in the JSON as well; a
  * candidate without cells. */
-TEST_IN_WORKSHOP(plots_are_of_the_gate_s_own_figures)
+static void plots_are_of_the_gate_s_own_figures(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -131,3 +131,11 @@ TEST_IN_WORKSHOP(plots_are_of_the_gate_s_own_figures)
                   0);
     workshop_says(workshop, "--plots: rows-in-units/rows-appended: it has no cells to draw");
 }
+
+TEST_MAIN(gate,
+          WORKSHOP_TEST(staged_tasks_keep_throughput_and_add_an_interval_whatever_the_jobs),
+          WORKSHOP_TEST(an_inconclusive_cell_ends_with_status_1),
+          WORKSHOP_TEST(a_verdict_may_depend_on_costs_where_the_plan_says_so),
+          WORKSHOP_TEST(what_was_not_observed_is_left_as_a_scenario),
+          WORKSHOP_TEST(plots_are_of_the_gate_s_own_figures),
+          WORKSHOP_TEST(the_wrong_word_is_one_line))

@@ -18,8 +18,9 @@ static struct costs read_costs(struct text_pool *texts, const char *name)
     return costs;
 }
 
-UNIT_TEST(every_shipped_number_has_a_source)
+static void every_shipped_number_has_a_source(void **state)
 {
+    (void)state;
     static const char *const names[] = {"region", "remote"};
     struct text_pool texts = {0};
     for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
@@ -50,8 +51,9 @@ read_changed(struct text_pool *texts, const char *old, const char *new, struct c
 }
 
 /* Goal: two reports with one digest had the same inputs. */
-UNIT_TEST(the_digest_is_of_numbers_kinds_and_sources)
+static void the_digest_is_of_numbers_kinds_and_sources(void **state)
 {
+    (void)state;
     static const char *const changes[][2] = {
         {"[2050000]", "[2050001]"},
         {"22000000, 24000000", "24000000, 22000000"},
@@ -68,8 +70,9 @@ UNIT_TEST(the_digest_is_of_numbers_kinds_and_sources)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(bad_costs_are_refused)
+static void bad_costs_are_refused(void **state)
 {
+    (void)state;
     static const char *const changes[][2] = {
         {"[2050000]", "[0]"},
         {"[2050000]", "[]"},
@@ -99,8 +102,9 @@ UNIT_TEST(bad_costs_are_refused)
 }
 
 /* Goal: latencies and processor time are varied apart, and nothing else is. */
-UNIT_TEST(variants_scale_their_own_costs)
+static void variants_scale_their_own_costs(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     const struct costs costs = read_costs(&texts, "region");
     const struct costs slow = costs_varied(&costs, COSTS_LATENCY_DOUBLED);
@@ -117,3 +121,9 @@ UNIT_TEST(variants_scale_their_own_costs)
     assert_int_equal(costs_value(&slow, COST_PARALLELISM), costs_value(&costs, COST_PARALLELISM));
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(costs,
+          TEST(every_shipped_number_has_a_source),
+          TEST(the_digest_is_of_numbers_kinds_and_sources),
+          TEST(bad_costs_are_refused),
+          TEST(variants_scale_their_own_costs))

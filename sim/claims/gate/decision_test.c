@@ -69,16 +69,18 @@ static void assert_ratios(uint64_t throughput,
 }
 
 /* PD-2: one unit is a thousandth of a record per second, or a nanosecond. */
-UNIT_TEST(general_ends_at_seventy_percent_and_twice_the_latency)
+static void general_ends_at_seventy_percent_and_twice_the_latency(void **state)
 {
+    (void)state;
     assert_ratios(700000, MS(200), DECISION_GENERAL, DECISION_BY_GENERAL);
     assert_ratios(699999, MS(200), DECISION_CONSTRAINED, DECISION_BY_CONSTRAINED);
     assert_ratios(700000, MS(200) + 1, DECISION_CONSTRAINED, DECISION_BY_CONSTRAINED);
 }
 
 /* PD-3. */
-UNIT_TEST(constrained_ends_at_a_quarter_and_four_times_the_latency)
+static void constrained_ends_at_a_quarter_and_four_times_the_latency(void **state)
 {
+    (void)state;
     assert_ratios(250000, MS(400), DECISION_CONSTRAINED, DECISION_BY_CONSTRAINED);
     assert_ratios(249999, MS(400), DECISION_DECLINE, DECISION_BY_THROUGHPUT);
     assert_ratios(250000, MS(400) + 1, DECISION_DECLINE, DECISION_BY_LATENCY);
@@ -87,8 +89,9 @@ UNIT_TEST(constrained_ends_at_a_quarter_and_four_times_the_latency)
 
 /* Goal: means are compared, whatever the repetitions are one by one, and the two counts may differ.
  * Method: 68, 70 and 72 percent against a baseline of which only the mean is known. */
-UNIT_TEST(ratios_are_of_means)
+static void ratios_are_of_means(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     struct decision_arm *arm = &input.arms[DECISION_CANDIDATE];
     arm->runs[0].throughput = 680000;
@@ -104,8 +107,9 @@ UNIT_TEST(ratios_are_of_means)
 }
 
 /* PD-1: before everything else, however fast and however broken the rest is. */
-UNIT_TEST(an_effect_that_a_replay_doubles_is_rejected_first)
+static void an_effect_that_a_replay_doubles_is_rejected_first(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     set_arm(&input.arms[DECISION_CANDIDATE], 100000000, 1);
     input.arms[DECISION_REPLAY].doubled_effects = 1;
@@ -117,16 +121,18 @@ UNIT_TEST(an_effect_that_a_replay_doubles_is_rejected_first)
 }
 
 /* Goal: an unprotected path may double what it likes: that is why it is replaced. */
-UNIT_TEST(effects_doubled_by_the_baseline_do_not_reject)
+static void effects_doubled_by_the_baseline_do_not_reject(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     input.arms[DECISION_BASELINE].doubled_effects = 1;
     assert_decided(&input, DECISION_GENERAL, DECISION_BY_GENERAL);
 }
 
 /* PD-4, in each of the three arms: 950 to 1050 around 1000 is 10 percent. */
-UNIT_TEST(variation_of_ten_percent_passes_and_more_does_not)
+static void variation_of_ten_percent_passes_and_more_does_not(void **state)
 {
+    (void)state;
     static const enum decision_side sides[] = {
         DECISION_BASELINE, DECISION_CANDIDATE, DECISION_REPLAY};
     for (size_t i = 0; i < ARRAY_COUNT(sides); i++) {
@@ -144,8 +150,9 @@ UNIT_TEST(variation_of_ten_percent_passes_and_more_does_not)
 
 /* Goal: the spread is taken over all repetitions, wherever they stand, and against their mean, not
  * their largest: 905 to 1000 is below 10 percent of the largest, and above 10 of the mean. */
-UNIT_TEST(variation_is_over_all_repetitions_and_of_their_mean)
+static void variation_is_over_all_repetitions_and_of_their_mean(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     struct decision_run *runs = input.arms[DECISION_CANDIDATE].runs;
     runs[0].throughput = 905000;
@@ -159,8 +166,9 @@ UNIT_TEST(variation_is_over_all_repetitions_and_of_their_mean)
 }
 
 /* PD-5. */
-UNIT_TEST(evidence_that_is_not_complete_decides_nothing)
+static void evidence_that_is_not_complete_decides_nothing(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     input.arms[DECISION_CANDIDATE].warmed_up = false;
     assert_decided(&input, DECISION_INCONCLUSIVE, DECISION_BY_WARM_UP);
@@ -176,8 +184,9 @@ UNIT_TEST(evidence_that_is_not_complete_decides_nothing)
     assert_decided(&input, DECISION_INCONCLUSIVE, DECISION_BY_ERRORS);
 }
 
-UNIT_TEST(an_arm_that_is_missing_decides_nothing_where_it_is_wanted)
+static void an_arm_that_is_missing_decides_nothing_where_it_is_wanted(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     memset(&input.arms[DECISION_CONTROL], 0, sizeof(input.arms[0]));
     assert_decided(&input, DECISION_INCONCLUSIVE, DECISION_BY_MISSING_ARM);
@@ -192,8 +201,9 @@ UNIT_TEST(an_arm_that_is_missing_decides_nothing_where_it_is_wanted)
 }
 
 /* PD-6: each thing by itself. */
-UNIT_TEST(arms_that_differ_are_not_compared)
+static void arms_that_differ_are_not_compared(void **state)
 {
+    (void)state;
     for (uint32_t what = 0; what < 6; what++) {
         struct decision_input input = good_cell();
         struct decision_shape *shape = &input.arms[DECISION_CANDIDATE].shape;
@@ -208,8 +218,9 @@ UNIT_TEST(arms_that_differ_are_not_compared)
 }
 
 /* The control alone has a concurrency of its own, and nothing else of its own. */
-UNIT_TEST(the_control_differs_in_concurrency_alone)
+static void the_control_differs_in_concurrency_alone(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     input.arms[DECISION_CONTROL].shape.payload_bytes++;
     assert_decided(&input, DECISION_REFUSED, DECISION_BY_SHAPE);
@@ -218,8 +229,9 @@ UNIT_TEST(the_control_differs_in_concurrency_alone)
     assert_decided(&input, DECISION_REFUSED, DECISION_BY_SHAPE);
 }
 
-UNIT_TEST(one_run_that_was_not_observed_leaves_no_verdict)
+static void one_run_that_was_not_observed_leaves_no_verdict(void **state)
 {
+    (void)state;
     static const enum decision_standing others[] = {
         DECISION_UNMEASURED, DECISION_CENSORED, DECISION_FAILED, DECISION_INVALID};
     for (uint32_t i = 0; i < ARRAY_COUNT(others); i++) {
@@ -231,8 +243,9 @@ UNIT_TEST(one_run_that_was_not_observed_leaves_no_verdict)
 }
 
 /* PD-7: one request at a time must be seen to be slower. */
-UNIT_TEST(a_control_of_a_quarter_shows_an_insensitive_instrument)
+static void a_control_of_a_quarter_shows_an_insensitive_instrument(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     set_arm(&input.arms[DECISION_CONTROL], 250000, MS(10));
     assert_decided(&input, DECISION_INCONCLUSIVE, DECISION_BY_CONTROL);
@@ -244,8 +257,9 @@ UNIT_TEST(a_control_of_a_quarter_shows_an_insensitive_instrument)
 }
 
 /* PD-8: F1 and F7 are void, F5 and F6 declined. */
-UNIT_TEST(uneven_keys_void_a_pass_and_no_decline)
+static void uneven_keys_void_a_pass_and_no_decline(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     input.keys_most++;
     assert_decided(&input, DECISION_INCONCLUSIVE, DECISION_BY_KEYS);
@@ -262,8 +276,9 @@ UNIT_TEST(uneven_keys_void_a_pass_and_no_decline)
 }
 
 /* PD-9. */
-UNIT_TEST(a_limiter_that_held_the_load_back_decides_nothing)
+static void a_limiter_that_held_the_load_back_decides_nothing(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     input.arms[DECISION_BASELINE].pacing_waits = 1;
     assert_decided(&input, DECISION_INCONCLUSIVE, DECISION_BY_LIMITER);
@@ -271,8 +286,9 @@ UNIT_TEST(a_limiter_that_held_the_load_back_decides_nothing)
 }
 
 /* PD-11: the ratio is printed and not applied, and what it would have said is kept. */
-UNIT_TEST(an_exemption_lets_throughput_alone_decide)
+static void an_exemption_lets_throughput_alone_decide(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     input.latency_exempt = true;
     set_arm(&input.arms[DECISION_CANDIDATE], 700000, SECONDS(60));
@@ -287,8 +303,9 @@ UNIT_TEST(an_exemption_lets_throughput_alone_decide)
 
 /* Goal: 13.1, never reorder. Method: a cell in which everything is wrong; each rule is taken away in
  * turn, and the next one decides. */
-UNIT_TEST(rules_decide_in_their_order)
+static void rules_decide_in_their_order(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     struct decision_arm *candidate = &input.arms[DECISION_CANDIDATE];
     struct decision_arm *control = &input.arms[DECISION_CONTROL];
@@ -332,8 +349,9 @@ UNIT_TEST(rules_decide_in_their_order)
     assert_decided(&input, DECISION_GENERAL, DECISION_BY_GENERAL);
 }
 
-UNIT_TEST(a_verdict_stands_only_under_other_costs_as_well)
+static void a_verdict_stands_only_under_other_costs_as_well(void **state)
 {
+    (void)state;
     struct decision decision = {.verdict = DECISION_GENERAL, .rule = DECISION_BY_GENERAL};
     struct decision others[] = {{.verdict = DECISION_GENERAL}, {.verdict = DECISION_GENERAL}};
     assert_true(decision_confirm(&decision, others, 2));
@@ -345,8 +363,9 @@ UNIT_TEST(a_verdict_stands_only_under_other_costs_as_well)
 }
 
 /* PD-12. */
-UNIT_TEST(a_connector_is_judged_only_behind_its_primitive)
+static void a_connector_is_judged_only_behind_its_primitive(void **state)
 {
+    (void)state;
     for (uint32_t verdict = 0; verdict < DECISION_VERDICT_COUNT; verdict++) {
         struct decision_input input = good_cell();
         const bool passes = verdict == DECISION_GENERAL || verdict == DECISION_CONSTRAINED;
@@ -359,8 +378,9 @@ UNIT_TEST(a_connector_is_judged_only_behind_its_primitive)
     }
 }
 
-UNIT_TEST(ratios_are_exact_and_round_half_up)
+static void ratios_are_exact_and_round_half_up(void **state)
 {
+    (void)state;
     const struct decision_ratio third = {1, 3};
     assert_int_equal(decision_round(third, 3), 333);
     assert_int_equal(decision_round((struct decision_ratio){2, 3}, 3), 667);
@@ -376,10 +396,34 @@ UNIT_TEST(ratios_are_exact_and_round_half_up)
     assert_false(decision_at_most((struct decision_ratio){0, 0}, 1, 1));
 }
 
-UNIT_TEST(figures_beyond_exact_arithmetic_are_refused)
+static void figures_beyond_exact_arithmetic_are_refused(void **state)
 {
+    (void)state;
     struct decision_input input = good_cell();
     struct decision decision;
     input.arms[DECISION_BASELINE].runs[0].latency = DECISION_FIGURE_MAX + 1;
     expect_check_failure(decision_make(&input, &decision));
 }
+
+TEST_MAIN(decision,
+          TEST(general_ends_at_seventy_percent_and_twice_the_latency),
+          TEST(constrained_ends_at_a_quarter_and_four_times_the_latency),
+          TEST(ratios_are_of_means),
+          TEST(an_effect_that_a_replay_doubles_is_rejected_first),
+          TEST(effects_doubled_by_the_baseline_do_not_reject),
+          TEST(variation_of_ten_percent_passes_and_more_does_not),
+          TEST(variation_is_over_all_repetitions_and_of_their_mean),
+          TEST(evidence_that_is_not_complete_decides_nothing),
+          TEST(an_arm_that_is_missing_decides_nothing_where_it_is_wanted),
+          TEST(arms_that_differ_are_not_compared),
+          TEST(the_control_differs_in_concurrency_alone),
+          TEST(one_run_that_was_not_observed_leaves_no_verdict),
+          TEST(a_control_of_a_quarter_shows_an_insensitive_instrument),
+          TEST(uneven_keys_void_a_pass_and_no_decline),
+          TEST(a_limiter_that_held_the_load_back_decides_nothing),
+          TEST(an_exemption_lets_throughput_alone_decide),
+          TEST(rules_decide_in_their_order),
+          TEST(a_verdict_stands_only_under_other_costs_as_well),
+          TEST(a_connector_is_judged_only_behind_its_primitive),
+          TEST(ratios_are_exact_and_round_half_up),
+          TEST(figures_beyond_exact_arithmetic_are_refused))

@@ -6,8 +6,9 @@
 
 #include "sinks/base/test.h"
 
-UNIT_TEST(figures_keep_the_unit_of_their_last_digit)
+static void figures_keep_the_unit_of_their_last_digit(void **state)
 {
+    (void)state;
     struct figure figure;
     assert_true(figure_parse("383.8", FIGURE_MILLI, &figure));
     assert_int_equal(figure.value, 383800);
@@ -19,8 +20,9 @@ UNIT_TEST(figures_keep_the_unit_of_their_last_digit)
     assert_int_equal(figure.unit, 1000);
 }
 
-UNIT_TEST(what_is_no_decimal_is_refused)
+static void what_is_no_decimal_is_refused(void **state)
 {
+    (void)state;
     static const char *const bad[] = {
         "", ".", "1.", ".5", "1.2.3", "-1", "1e3", " 1", "1.2345", "1234567890"};
     for (size_t i = 0; i < ARRAY_COUNT(bad); i++) {
@@ -48,8 +50,9 @@ static struct figures whole_figures(struct decision_input *input)
 
 /* Goal: a digit that differs passes only where the rounding of the figures explains it. Method: F2, whose
  * candidate varies by 29.850 % as printed, and by 29.827 to 29.873 % before it was rounded. */
-UNIT_TEST(a_digit_may_differ_by_the_rounding_of_its_figures_alone)
+static void a_digit_may_differ_by_the_rounding_of_its_figures_alone(void **state)
 {
+    (void)state;
     struct decision_input input;
     char computed[32];
     const struct figures figures = whole_figures(&input);
@@ -66,8 +69,9 @@ UNIT_TEST(a_digit_may_differ_by_the_rounding_of_its_figures_alone)
     assert_int_equal(figures_compare("29.82", percent, range, computed), FIGURES_DIFFER);
 }
 
-UNIT_TEST(ratios_of_means_have_a_range_too)
+static void ratios_of_means_have_a_range_too(void **state)
 {
+    (void)state;
     struct decision_input input;
     char computed[32];
     const struct figures figures = whole_figures(&input);
@@ -80,3 +84,9 @@ UNIT_TEST(ratios_of_means_have_a_range_too)
                      FIGURES_DIFFER);
     assert_int_equal(figures_compare("about 1", ratio, range, computed), FIGURES_DIFFER);
 }
+
+TEST_MAIN(figures,
+          TEST(figures_keep_the_unit_of_their_last_digit),
+          TEST(what_is_no_decimal_is_refused),
+          TEST(a_digit_may_differ_by_the_rounding_of_its_figures_alone),
+          TEST(ratios_of_means_have_a_range_too))

@@ -85,7 +85,7 @@ static nanos at(const struct fixture *fixture, record_id record, uint32_t point)
 
 /* Goal: intended arrival is what the source would do undisturbed. Method: one source alternates
  * between its splits until the short one is used up; the start of the job is not 0. */
-UNIT_TEST_WITH(a_source_alone_takes_its_splits_in_rotation, set_up, tear_down)
+static void a_source_alone_takes_its_splits_in_rotation(void **state)
 {
     struct fixture *fixture = *state;
     static const nanos wanted[RECORDS] = {0, MS(200), MS(400), MS(500), MS(100), MS(300)};
@@ -97,7 +97,7 @@ UNIT_TEST_WITH(a_source_alone_takes_its_splits_in_rotation, set_up, tear_down)
     assert_int_equal(fixture->measure->restarts, 1);
 }
 
-UNIT_TEST_WITH(two_sources_take_a_split_each_in_bursts, set_up, tear_down)
+static void two_sources_take_a_split_each_in_bursts(void **state)
 {
     struct fixture *fixture = *state;
     static const nanos wanted[RECORDS] = {0, 0, MS(100), MS(100), 0, 0};
@@ -111,7 +111,7 @@ UNIT_TEST_WITH(two_sources_take_a_split_each_in_bursts, set_up, tear_down)
 }
 
 /* Goal: each instant is that of the first time, whatever a restart repeats. */
-UNIT_TEST_WITH(the_first_time_counts, set_up, tear_down)
+static void the_first_time_counts(void **state)
 {
     struct fixture *fixture = *state;
     host(fixture, 0, HOST_JOB_STARTED);
@@ -129,7 +129,7 @@ UNIT_TEST_WITH(the_first_time_counts, set_up, tear_down)
 }
 
 /* Goal: visibility is told per reader class, of the target service and no other. */
-UNIT_TEST_WITH(each_reader_class_sees_for_itself, set_up, tear_down)
+static void each_reader_class_sees_for_itself(void **state)
 {
     struct fixture *fixture = *state;
     host(fixture, 0, HOST_JOB_STARTED);
@@ -145,7 +145,7 @@ UNIT_TEST_WITH(each_reader_class_sees_for_itself, set_up, tear_down)
 
 /* Goal: the wait for the checkpoint and the drain behind it can be told apart, and a failed commit is
  * none. */
-UNIT_TEST_WITH(a_commit_is_split_at_its_checkpoint, set_up, tear_down)
+static void a_commit_is_split_at_its_checkpoint(void **state)
 {
     struct fixture *fixture = *state;
     host(fixture, 0, HOST_JOB_STARTED);
@@ -171,7 +171,7 @@ UNIT_TEST_WITH(a_commit_is_split_at_its_checkpoint, set_up, tear_down)
     assert_int_equal(fixture->measure->checkpoints[0].commit_returned, MS(27));
 }
 
-UNIT_TEST_WITH(an_outage_lasts_from_the_first_death_to_the_next_start, set_up, tear_down)
+static void an_outage_lasts_from_the_first_death_to_the_next_start(void **state)
 {
     struct fixture *fixture = *state;
     host(fixture, 0, HOST_JOB_STARTED);
@@ -189,7 +189,7 @@ UNIT_TEST_WITH(an_outage_lasts_from_the_first_death_to_the_next_start, set_up, t
 
 /* Goal: durations are sorted, those without an end are counted, and a window chooses by the first
  * instant. Arrivals are 0, 200, 400, 500, 100, 300 ms. */
-UNIT_TEST_WITH(durations_are_of_the_records_of_a_window, set_up, tear_down)
+static void durations_are_of_the_records_of_a_window(void **state)
 {
     struct fixture *fixture = *state;
     nanos durations[RECORDS];
@@ -212,8 +212,9 @@ UNIT_TEST_WITH(durations_are_of_the_records_of_a_window, set_up, tear_down)
     assert_int_equal(missing, 1);
 }
 
-UNIT_TEST_WITH(a_percentile_is_the_nearest_rank, set_up, tear_down)
+static void a_percentile_is_the_nearest_rank(void **state)
 {
+    (void)state;
     static const uint64_t values[20] = {1,  2,  3,  4,  5,  6,  7,  8,  9,  10,
                                         11, 12, 13, 14, 15, 16, 17, 18, 19, 20};
     assert_int_equal(measure_percentile(values, 20, 950), 19);
@@ -229,7 +230,7 @@ UNIT_TEST_WITH(a_percentile_is_the_nearest_rank, set_up, tear_down)
 
 /* Goal: whole intervals only. Method: what is visible before the first completion, or behind the last
  * one inside the window, does not count; a checkpoint that was not completed ends no interval. */
-UNIT_TEST_WITH(throughput_is_over_whole_checkpoint_intervals, set_up, tear_down)
+static void throughput_is_over_whole_checkpoint_intervals(void **state)
 {
     struct fixture *fixture = *state;
     host(fixture, 0, HOST_JOB_STARTED);
@@ -260,7 +261,7 @@ UNIT_TEST_WITH(throughput_is_over_whole_checkpoint_intervals, set_up, tear_down)
 }
 
 /* Goal: the curve tells what arrived, what is visible and the age of the oldest between the two. */
-UNIT_TEST_WITH(the_lag_is_the_age_of_the_oldest_that_is_not_visible, set_up, tear_down)
+static void the_lag_is_the_age_of_the_oldest_that_is_not_visible(void **state)
 {
     struct fixture *fixture = *state;
     struct measure_moment moments[4];
@@ -289,7 +290,7 @@ UNIT_TEST_WITH(the_lag_is_the_age_of_the_oldest_that_is_not_visible, set_up, tea
 
 /* Goal: caught up is the first instant, not a sampled one. Method: records 1, 5, 2 are late, 6, 3, 4
  * are in time. */
-UNIT_TEST_WITH(caught_up_is_when_the_lag_falls_to_the_bound, set_up, tear_down)
+static void caught_up_is_when_the_lag_falls_to_the_bound(void **state)
 {
     struct fixture *fixture = *state;
     const struct measure *measure = fixture->measure;
@@ -305,7 +306,7 @@ UNIT_TEST_WITH(caught_up_is_when_the_lag_falls_to_the_bound, set_up, tear_down)
     assert_int_equal(measure_caught_up(measure, 0, MS(600), MS(99)), TIME_NEVER);
 }
 
-UNIT_TEST_WITH(a_reset_forgets_the_run, set_up, tear_down)
+static void a_reset_forgets_the_run(void **state)
 {
     struct fixture *fixture = *state;
     host(fixture, 0, HOST_JOB_STARTED);
@@ -319,3 +320,19 @@ UNIT_TEST_WITH(a_reset_forgets_the_run, set_up, tear_down)
     assert_int_equal(fixture->measure->outage_count, 0);
     assert_int_equal(fixture->measure->started, TIME_NEVER);
 }
+
+#define MEASURE_TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
+
+TEST_MAIN(measure,
+          MEASURE_TEST(a_source_alone_takes_its_splits_in_rotation),
+          MEASURE_TEST(two_sources_take_a_split_each_in_bursts),
+          MEASURE_TEST(the_first_time_counts),
+          MEASURE_TEST(each_reader_class_sees_for_itself),
+          MEASURE_TEST(a_commit_is_split_at_its_checkpoint),
+          MEASURE_TEST(an_outage_lasts_from_the_first_death_to_the_next_start),
+          MEASURE_TEST(durations_are_of_the_records_of_a_window),
+          MEASURE_TEST(a_percentile_is_the_nearest_rank),
+          MEASURE_TEST(throughput_is_over_whole_checkpoint_intervals),
+          MEASURE_TEST(the_lag_is_the_age_of_the_oldest_that_is_not_visible),
+          MEASURE_TEST(caught_up_is_when_the_lag_falls_to_the_bound),
+          MEASURE_TEST(a_reset_forgets_the_run))

@@ -67,7 +67,7 @@ static void assert_standing(const struct observation *observed,
 }
 
 /* Goal: an eager arm that is not loaded takes a leg and the service's time, for each record. */
-UNIT_TEST_WITH(an_eager_arm_takes_a_leg_and_the_service, open_bench, close_bench)
+static void an_eager_arm_takes_a_leg_and_the_service(void **state)
 {
     const struct observation observed = observe_arm(
         *state, "tasks-unnamed", CELL_LOAD, (struct cell_shape){64, 0, 1, 1, SECONDS(1)});
@@ -83,9 +83,7 @@ UNIT_TEST_WITH(an_eager_arm_takes_a_leg_and_the_service, open_bench, close_bench
 
 /* Goal: a staged arm waits for its checkpoint: from nothing to an interval, and then for its place in the
  * commit (TM-1). */
-UNIT_TEST_WITH(a_staged_arm_waits_for_its_checkpoint_and_then_for_its_place,
-               open_bench,
-               close_bench)
+static void a_staged_arm_waits_for_its_checkpoint_and_then_for_its_place(void **state)
 {
     const struct observation observed = observe_arm(
         *state, "tasks-staged", CELL_LOAD, (struct cell_shape){64, 0, 1, 1, SECONDS(1)});
@@ -99,7 +97,7 @@ UNIT_TEST_WITH(a_staged_arm_waits_for_its_checkpoint_and_then_for_its_place,
 }
 
 /* Goal: as much as the service takes: 16 at a time, of 12 ms each. */
-UNIT_TEST_WITH(a_primitive_takes_as_much_as_the_service, open_bench, close_bench)
+static void a_primitive_takes_as_much_as_the_service(void **state)
 {
     const struct observation observed = observe_arm(
         *state, "tasks-unnamed", CELL_PRIMITIVE, (struct cell_shape){64, 0, 1, 16, SECONDS(1)});
@@ -108,7 +106,7 @@ UNIT_TEST_WITH(a_primitive_takes_as_much_as_the_service, open_bench, close_bench
 }
 
 /* Goal: a submission that is made twice takes effect once, where it is named, and is no error. */
-UNIT_TEST_WITH(a_named_submission_made_twice_takes_effect_once, open_bench, close_bench)
+static void a_named_submission_made_twice_takes_effect_once(void **state)
 {
     struct bench *bench = *state;
     const struct cell_shape shape = {64, 0, 1, 16, SECONDS(1)};
@@ -122,7 +120,7 @@ UNIT_TEST_WITH(a_named_submission_made_twice_takes_effect_once, open_bench, clos
 
 /* Goal: restores replay a tenth of the window at the least; staged tasks take effect once all the same,
  * and unnamed ones do not. */
-UNIT_TEST_WITH(restores_replay_a_tenth_and_only_the_unprotected_doubles, open_bench, close_bench)
+static void restores_replay_a_tenth_and_only_the_unprotected_doubles(void **state)
 {
     struct bench *bench = *state;
     const struct cell_shape shape = {64, 0, 2, 4, SECONDS(1)};
@@ -137,7 +135,7 @@ UNIT_TEST_WITH(restores_replay_a_tenth_and_only_the_unprotected_doubles, open_be
 }
 
 /* Goal: what a staged arm cannot hold fails the run, with the cause of 13.8's split. */
-UNIT_TEST_WITH(an_interval_that_overflows_is_a_failure_by_capacity, open_bench, close_bench)
+static void an_interval_that_overflows_is_a_failure_by_capacity(void **state)
 {
     struct bench *bench = *state;
     const struct observation observed = observe_arm(
@@ -146,7 +144,7 @@ UNIT_TEST_WITH(an_interval_that_overflows_is_a_failure_by_capacity, open_bench, 
     assert_true(observed.cause[0] != '\0');
 }
 
-UNIT_TEST_WITH(too_few_checkpoints_are_no_measurement, open_bench, close_bench)
+static void too_few_checkpoints_are_no_measurement(void **state)
 {
     struct bench *bench = *state;
     bench->plan.checkpoints_least = 1000;
@@ -156,7 +154,7 @@ UNIT_TEST_WITH(too_few_checkpoints_are_no_measurement, open_bench, close_bench)
     assert_non_null(strstr(observed.cause, "wanted: 1000"));
 }
 
-UNIT_TEST_WITH(a_scenario_that_cannot_be_made_is_told, open_bench, close_bench)
+static void a_scenario_that_cannot_be_made_is_told(void **state)
 {
     struct bench *bench = *state;
     bench->plan.arms[0].concurrency_option = "no_such_option";
@@ -165,3 +163,15 @@ UNIT_TEST_WITH(a_scenario_that_cannot_be_made_is_told, open_bench, close_bench)
     assert_int_equal(observed.standing, DECISION_INVALID);
     assert_non_null(strstr(observed.cause, "no_such_option"));
 }
+
+#define BENCH_TEST(function) cmocka_unit_test_setup_teardown(function, open_bench, close_bench)
+
+TEST_MAIN(observe,
+          BENCH_TEST(an_eager_arm_takes_a_leg_and_the_service),
+          BENCH_TEST(a_staged_arm_waits_for_its_checkpoint_and_then_for_its_place),
+          BENCH_TEST(a_primitive_takes_as_much_as_the_service),
+          BENCH_TEST(a_named_submission_made_twice_takes_effect_once),
+          BENCH_TEST(restores_replay_a_tenth_and_only_the_unprotected_doubles),
+          BENCH_TEST(an_interval_that_overflows_is_a_failure_by_capacity),
+          BENCH_TEST(too_few_checkpoints_are_no_measurement),
+          BENCH_TEST(a_scenario_that_cannot_be_made_is_told))

@@ -21,7 +21,7 @@ static void make_page(struct workshop *workshop)
 }
 
 /* Goal: a report is a function of the results. Method: the same matrix with one worker and with three. */
-TEST_IN_WORKSHOP(reports_are_the_same_bytes_whatever_the_jobs)
+static void reports_are_the_same_bytes_whatever_the_jobs(void **state)
 {
     struct workshop *workshop = *state;
     make_page(workshop);
@@ -33,7 +33,7 @@ TEST_IN_WORKSHOP(reports_are_the_same_bytes_whatever_the_jobs)
 
 /* Goal: the page is whole, says all that the JSON says, and loads nothing. Method: the checker, and the
  * same page with one thing wrong at a time. */
-TEST_IN_WORKSHOP(the_page_is_well_formed_and_says_all_claims)
+static void the_page_is_well_formed_and_says_all_claims(void **state)
 {
     static const char *const wrongs[] = {
         "s/<h4>/<h4><b>/",                        /* not closed */
@@ -58,7 +58,7 @@ TEST_IN_WORKSHOP(the_page_is_well_formed_and_says_all_claims)
 }
 
 /* Goal: the lanes tell the story of a witness. Method: the page of one whose story is known. */
-TEST_IN_WORKSHOP(a_witness_has_its_story_its_lanes_and_its_twin)
+static void a_witness_has_its_story_its_lanes_and_its_twin(void **state)
 {
     static const char *const parts[] = {
         "It fails: cloudtasks/at-least-once-named-ct-al-4",
@@ -83,7 +83,7 @@ TEST_IN_WORKSHOP(a_witness_has_its_story_its_lanes_and_its_twin)
 
 /* Goal: a story is about one record. Method: a load that fills a table with sixteen rows, of which one is
  * loaded again: the lanes have that row's effects, the first and the second. */
-TEST_IN_WORKSHOP(a_story_leaves_out_what_its_requests_do_for_other_records)
+static void a_story_leaves_out_what_its_requests_do_for_other_records(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$SINKPROOF\" matrix BQ-FL-5 --quick --seeds 1-300 --html page", 0);
@@ -96,7 +96,7 @@ TEST_IN_WORKSHOP(a_story_leaves_out_what_its_requests_do_for_other_records)
 }
 
 /* Goal: programs can rely on the schema. Method: what matrix and merge write, and a file that is wrong. */
-TEST_IN_WORKSHOP(the_json_is_as_the_published_schema_says)
+static void the_json_is_as_the_published_schema_says(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(
@@ -117,7 +117,7 @@ TEST_IN_WORKSHOP(the_json_is_as_the_published_schema_says)
 
 /* Goal: a matrix that was spread over machines is the one that was not. Method: three claims, one of them
  * with a witness and one about two words, as shards in any order; and shards that do not make a whole. */
-TEST_IN_WORKSHOP(merged_shards_of_a_matrix_leave_the_bytes_of_the_whole)
+static void merged_shards_of_a_matrix_leave_the_bytes_of_the_whole(void **state)
 {
     struct workshop *workshop = *state;
     make_page(workshop);
@@ -170,7 +170,7 @@ TEST_IN_WORKSHOP(merged_shards_of_a_matrix_leave_the_bytes_of_the_whole)
     workshop_says(workshop, "\"version\"");
 }
 
-TEST_IN_WORKSHOP(a_place_that_cannot_be_written_is_told_before_any_run)
+static void a_place_that_cannot_be_written_is_told_before_any_run(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$SINKPROOF\" matrix CT-EO-7 --markdown none/x.md", 2);
@@ -178,3 +178,12 @@ TEST_IN_WORKSHOP(a_place_that_cannot_be_written_is_told_before_any_run)
     workshop_must(workshop, "touch file; \"$SINKPROOF\" matrix CT-EO-7 --html file/page", 2);
     workshop_says(workshop, "--html \"file/page\": cannot be made");
 }
+
+TEST_MAIN(matrix,
+          WORKSHOP_TEST(reports_are_the_same_bytes_whatever_the_jobs),
+          WORKSHOP_TEST(the_page_is_well_formed_and_says_all_claims),
+          WORKSHOP_TEST(a_witness_has_its_story_its_lanes_and_its_twin),
+          WORKSHOP_TEST(a_story_leaves_out_what_its_requests_do_for_other_records),
+          WORKSHOP_TEST(the_json_is_as_the_published_schema_says),
+          WORKSHOP_TEST(merged_shards_of_a_matrix_leave_the_bytes_of_the_whole),
+          WORKSHOP_TEST(a_place_that_cannot_be_written_is_told_before_any_run))

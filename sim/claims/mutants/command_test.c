@@ -68,7 +68,7 @@ static void assert_kept(struct workshop *workshop, const char *text)
     }
 }
 
-TEST_IN_WORKSHOP(a_mutant_that_fails_its_unit_test_is_killed)
+static void a_mutant_that_fails_its_unit_test_is_killed(void **state)
 {
     struct workshop *workshop = *state;
     write_mutant(workshop, "m-1", "# test: part/sound\nexit 1");
@@ -82,7 +82,7 @@ TEST_IN_WORKSHOP(a_mutant_that_fails_its_unit_test_is_killed)
     assert_kept(workshop, "\"runs_to_kill\": 1");
 }
 
-TEST_IN_WORKSHOP(a_mutant_that_passes_its_unit_test_is_alive)
+static void a_mutant_that_passes_its_unit_test_is_alive(void **state)
 {
     struct workshop *workshop = *state;
     write_mutant(workshop, "m-1", "# test: part/sound\nexit 0");
@@ -91,7 +91,7 @@ TEST_IN_WORKSHOP(a_mutant_that_passes_its_unit_test_is_alive)
     assert_kept(workshop, "\"runs_to_kill\": 0");
 }
 
-TEST_IN_WORKSHOP(a_mutant_that_does_not_build_is_not_killed)
+static void a_mutant_that_does_not_build_is_not_killed(void **state)
 {
     struct workshop *workshop = *state;
     write_mutant(workshop, "m-1", "# test: part/sound\nno semicolon");
@@ -99,7 +99,7 @@ TEST_IN_WORKSHOP(a_mutant_that_does_not_build_is_not_killed)
     workshop_says(workshop, "NOT KILLED: it does not build: error: no semicolon");
 }
 
-TEST_IN_WORKSHOP(a_test_that_fails_by_itself_kills_nobody)
+static void a_test_that_fails_by_itself_kills_nobody(void **state)
 {
     struct workshop *workshop = *state;
     write_mutant(workshop, "m-1", "# test: part/spoilt\nexit 1");
@@ -108,7 +108,7 @@ TEST_IN_WORKSHOP(a_test_that_fails_by_itself_kills_nobody)
     workshop_says(workshop, "0 of 1 mutants killed");
 }
 
-TEST_IN_WORKSHOP(a_test_that_does_not_exist_ends_the_hunt)
+static void a_test_that_does_not_exist_ends_the_hunt(void **state)
 {
     struct workshop *workshop = *state;
     write_mutant(workshop, "m-1", "# test: part/sound\nexit 1");
@@ -118,7 +118,7 @@ TEST_IN_WORKSHOP(a_test_that_does_not_exist_ends_the_hunt)
     workshop_says(workshop, "build/debug/part/sound_test");
 }
 
-TEST_IN_WORKSHOP(only_the_named_oracle_kills)
+static void only_the_named_oracle_kills(void **state)
 {
     struct workshop *workshop = *state;
     write_mutant(workshop, "m-1", "# scenario: s\n# oracle: progress\nfinds");
@@ -128,7 +128,7 @@ TEST_IN_WORKSHOP(only_the_named_oracle_kills)
     workshop_says(workshop, "A  NOT KILLED: progress saw nothing in 7 runs of s");
 }
 
-TEST_IN_WORKSHOP(the_runs_to_kill_are_plotted)
+static void the_runs_to_kill_are_plotted(void **state)
 {
     struct workshop *workshop = *state;
     write_mutant(workshop, "m-1", "# scenario: s\n# oracle: progress\nfinds");
@@ -140,7 +140,7 @@ TEST_IN_WORKSHOP(the_runs_to_kill_are_plotted)
 }
 
 /* Goal: whoever changes the lines of a planted bug hears of it before the hunt does. */
-TEST_IN_WORKSHOP(every_patch_applies)
+static void every_patch_applies(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -153,7 +153,7 @@ TEST_IN_WORKSHOP(every_patch_applies)
 
 /* Goal: the planted bugs of Cloud Tasks and the engine are not caught by scenarios made to catch them:
  * three quarters die where a claim is put to the test. */
-TEST_IN_WORKSHOP(three_quarters_die_on_scenarios_of_claims)
+static void three_quarters_die_on_scenarios_of_claims(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(
@@ -172,7 +172,7 @@ TEST_IN_WORKSHOP(three_quarters_die_on_scenarios_of_claims)
 
 /* Goal: no claim holds only because its scenario could show nothing. Method: those that are swept and hold are
  * those with a small scenario of two subtasks; some patch names the large one. */
-TEST_IN_WORKSHOP(each_claim_of_bigquery_that_holds_has_a_mutant)
+static void each_claim_of_bigquery_that_holds_has_a_mutant(void **state)
 {
     workshop_must(
         *state,
@@ -189,7 +189,7 @@ TEST_IN_WORKSHOP(each_claim_of_bigquery_that_holds_has_a_mutant)
 
 /* Goal: the page of planted bugs says of every bug of a sink that no scenario shows what that would take, and
  * of no other. */
-TEST_IN_WORKSHOP(the_page_lists_what_only_unit_tests_show)
+static void the_page_lists_what_only_unit_tests_show(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -204,7 +204,7 @@ TEST_IN_WORKSHOP(the_page_lists_what_only_unit_tests_show)
 }
 
 /* Goal: a sample holds the canary, three mutants that are swept, and one that is tested. */
-TEST_IN_WORKSHOP(a_sample_has_mutants_of_both_kinds)
+static void a_sample_has_mutants_of_both_kinds(void **state)
 {
     struct workshop *workshop = *state;
     write_mutant(workshop, "the-canary", "# scenario: s\n# oracle: contract\nfinds");
@@ -222,3 +222,17 @@ TEST_IN_WORKSHOP(a_sample_has_mutants_of_both_kinds)
     workshop_must(workshop, "test $(grep -c '\"name\": \"m-swept' kept.json) = 3", 0);
     workshop_must(workshop, "test $(grep -c '\"name\": \"m-tested' kept.json) = 1", 0);
 }
+
+TEST_MAIN(hunt,
+          WORKSHOP_TEST(a_mutant_that_fails_its_unit_test_is_killed),
+          WORKSHOP_TEST(a_mutant_that_passes_its_unit_test_is_alive),
+          WORKSHOP_TEST(a_mutant_that_does_not_build_is_not_killed),
+          WORKSHOP_TEST(a_test_that_fails_by_itself_kills_nobody),
+          WORKSHOP_TEST(a_test_that_does_not_exist_ends_the_hunt),
+          WORKSHOP_TEST(only_the_named_oracle_kills),
+          WORKSHOP_TEST(the_runs_to_kill_are_plotted),
+          WORKSHOP_TEST(every_patch_applies),
+          WORKSHOP_TEST(three_quarters_die_on_scenarios_of_claims),
+          WORKSHOP_TEST(each_claim_of_bigquery_that_holds_has_a_mutant),
+          WORKSHOP_TEST(the_page_lists_what_only_unit_tests_show),
+          WORKSHOP_TEST(a_sample_has_mutants_of_both_kinds))

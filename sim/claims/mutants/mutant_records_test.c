@@ -31,8 +31,9 @@ static uint32_t killed_of(const struct mutant_records *records)
     return count;
 }
 
-UNIT_TEST(a_claim_is_credited_with_kills_by_its_oracles_on_its_scenarios)
+static void a_claim_is_credited_with_kills_by_its_oracles_on_its_scenarios(void **state)
 {
+    (void)state;
     static const char *const mine[] = {"contract", "liveness"};
     static const char *const other[] = {"contract"};
     static const char *const test[] = {"test"};
@@ -114,8 +115,9 @@ static enum status read_text(struct text_pool *texts, const char *text, struct m
     return status;
 }
 
-UNIT_TEST(a_file_of_mutants_is_read_whole_or_not_at_all)
+static void a_file_of_mutants_is_read_whole_or_not_at_all(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct mutant_records records;
     static const char good[] =
@@ -133,3 +135,7 @@ UNIT_TEST(a_file_of_mutants_is_read_whole_or_not_at_all)
     assert_int_equal(read_text(&texts, "", &records), STATUS_USAGE);
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(mutant_records,
+          TEST(a_claim_is_credited_with_kills_by_its_oracles_on_its_scenarios),
+          TEST(a_file_of_mutants_is_read_whole_or_not_at_all))

@@ -7,8 +7,9 @@
 
 #include <string.h>
 
-UNIT_TEST(a_header_is_read)
+static void a_header_is_read(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct mutant mutant = {.path = "p", .target = "cloudtasks"};
     struct mutant_alsos alsos;
@@ -34,8 +35,9 @@ UNIT_TEST(a_header_is_read)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_unit_test_takes_the_place_of_scenario_and_oracle)
+static void a_unit_test_takes_the_place_of_scenario_and_oracle(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct mutant mutant = {.path = "p", .target = "oracles"};
     struct mutant_alsos alsos;
@@ -50,8 +52,9 @@ UNIT_TEST(a_unit_test_takes_the_place_of_scenario_and_oracle)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_header_says_which_public_bug_it_retells)
+static void a_header_says_which_public_bug_it_retells(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct mutant mutant = {.path = "p", .target = "museum"};
     struct mutant_alsos alsos;
@@ -65,8 +68,9 @@ UNIT_TEST(a_header_says_which_public_bug_it_retells)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(what_a_header_lacks_is_named)
+static void what_a_header_lacks_is_named(void **state)
 {
+    (void)state;
     static const struct {
         const char *patch;
         const char *named;
@@ -106,3 +110,9 @@ UNIT_TEST(what_a_header_lacks_is_named)
         text_pool_fini(&texts);
     }
 }
+
+TEST_MAIN(mutants,
+          TEST(a_header_is_read),
+          TEST(a_unit_test_takes_the_place_of_scenario_and_oracle),
+          TEST(a_header_says_which_public_bug_it_retells),
+          TEST(what_a_header_lacks_is_named))

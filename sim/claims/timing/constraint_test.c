@@ -37,8 +37,9 @@ static struct timing_facts facts_of(const char *json)
 
 /* Goal: drain N * l / c, and the longest wait of a barrier by it. 4000 records of 180 ms come between two
  * barriers of a minute (7.7 of the sink protocols). */
-UNIT_TEST(a_drain_is_requests_by_concurrency_times_latency)
+static void a_drain_is_requests_by_concurrency_times_latency(void **state)
 {
+    (void)state;
     const char *const settings[] = {"4", "16"};
     const nanos drains[] = {SECONDS(180), SECONDS(45)};
     const nanos waits[] = {SECONDS(180), 0};
@@ -63,8 +64,9 @@ UNIT_TEST(a_drain_is_requests_by_concurrency_times_latency)
 }
 
 /* Goal: TM-1b: spacings and durations by interval, duration and checkpoints at once. */
-UNIT_TEST(spacings_follow_from_durations)
+static void spacings_follow_from_durations(void **state)
 {
+    (void)state;
     const struct {
         unsigned interval;
         unsigned duration;
@@ -92,8 +94,9 @@ UNIT_TEST(spacings_follow_from_durations)
 }
 
 /* Goal: the worst residence of a request is what the sink protocols say (4.5). */
-UNIT_TEST(a_budget_is_all_attempts_and_pauses)
+static void a_budget_is_all_attempts_and_pauses(void **state)
 {
+    (void)state;
     const struct timing_facts facts =
         facts_of("{\"schema\": 1, \"sink\": {\"type\": \"cloudtasks-exactly-once\", \"options\":"
                  " {\"queue\": \"" QUEUE "\"}}, \"workload\": {\"keys\": \"none\"}}");
@@ -147,8 +150,9 @@ static const struct sink_timing tomorrow_timings[] = {
 
 /* Goal: a rule may be about any service that the sink calls. Method: a sink that calls a second service,
  * and a rule with an option of that one. */
-UNIT_TEST(a_rule_finds_the_options_of_further_services)
+static void a_rule_finds_the_options_of_further_services(void **state)
 {
+    (void)state;
     static const struct sink_timing timings[] = {
         {.name = "elsewhere",
          .clause = "T-5",
@@ -179,8 +183,9 @@ UNIT_TEST(a_rule_finds_the_options_of_further_services)
 
 /* Goal: a service's constraints are its data alone. Method: give the service of a scenario a table of its
  * own, with lifetimes that no service here has. */
-UNIT_TEST(a_new_service_brings_its_constraints_as_data)
+static void a_new_service_brings_its_constraints_as_data(void **state)
 {
+    (void)state;
     struct scenario *scenario =
         create("{\"schema\": 1, \"sink\": {\"type\": \"generic-transactional\"},"
                " \"engine\": {\"downtimes\": [\"short\"], \"restart\": {\"delay_ms\": 2000},"
@@ -210,8 +215,9 @@ UNIT_TEST(a_new_service_brings_its_constraints_as_data)
     scenario_destroy(scenario);
 }
 
-UNIT_TEST(the_worst_margin_comes_first)
+static void the_worst_margin_comes_first(void **state)
 {
+    (void)state;
     struct scenario *scenario =
         create("{\"schema\": 1, \"sink\": {\"type\": \"cloudtasks-exactly-once\", \"options\":"
                " {\"queue\": \"" QUEUE "\"}}, \"workload\": {\"keys\": \"none\"}}");
@@ -224,8 +230,9 @@ UNIT_TEST(the_worst_margin_comes_first)
     scenario_destroy(scenario);
 }
 
-UNIT_TEST(without_checkpoints_there_is_nothing_to_hold)
+static void without_checkpoints_there_is_nothing_to_hold(void **state)
 {
+    (void)state;
     struct scenario *scenario =
         create("{\"schema\": 1, \"sink\": {\"type\": \"cloudtasks-at-least-once\", \"options\":"
                " {\"queue\": \"" QUEUE "\"}}, \"engine\": {\"checkpoint\": {\"enabled\": false}}}");
@@ -236,8 +243,9 @@ UNIT_TEST(without_checkpoints_there_is_nothing_to_hold)
 }
 
 /* Goal: every table that is shipped can be read. */
-UNIT_TEST(shipped_tables_are_sound)
+static void shipped_tables_are_sound(void **state)
 {
+    (void)state;
     uint32_t count = 0;
     for (size_t i = 0; i < catalogue_sink_count; i++) {
         for (uint32_t k = 0; k < catalogue_sinks[i]->timing_count; k++) {
@@ -264,3 +272,13 @@ UNIT_TEST(shipped_tables_are_sound)
     assert_non_null(timing_fault_of(&wild, 7));
     assert_null(timing_fault_of(&wild, 8));
 }
+
+TEST_MAIN(constraint,
+          TEST(a_drain_is_requests_by_concurrency_times_latency),
+          TEST(spacings_follow_from_durations),
+          TEST(a_budget_is_all_attempts_and_pauses),
+          TEST(a_rule_finds_the_options_of_further_services),
+          TEST(a_new_service_brings_its_constraints_as_data),
+          TEST(the_worst_margin_comes_first),
+          TEST(without_checkpoints_there_is_nothing_to_hold),
+          TEST(shipped_tables_are_sound))

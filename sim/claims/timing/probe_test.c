@@ -367,8 +367,9 @@ static const struct boundary clocks = {
 
 /* Goal: the margin is exact, and its sign is what a run shows. Method: each number a step, many and very
  * many steps on either side of its boundary. */
-UNIT_TEST(a_run_fails_exactly_where_the_margin_is_negative)
+static void a_run_fails_exactly_where_the_margin_is_negative(void **state)
 {
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(boundaries); i++) {
         const struct boundary *boundary = &boundaries[i];
         const nanos at = (boundary->at + boundary->step - 1) / boundary->step * boundary->step;
@@ -395,8 +396,9 @@ UNIT_TEST(a_run_fails_exactly_where_the_margin_is_negative)
 }
 
 /* Goal: what a crash breaks by itself is not held against the clocks. */
-UNIT_TEST(clocks_beyond_the_allowance_send_too_late)
+static void clocks_beyond_the_allowance_send_too_late(void **state)
 {
+    (void)state;
     const struct probed apart = probe_at(&clocks, MINUTES(10));
     assert_true(apart.margin == -(int64_t)MINUTES(15));
     assert_true(apart.fails);
@@ -434,8 +436,9 @@ static bool is_covered_in_any_model(const struct sink_timing *table, size_t rule
 }
 
 /* Goal: no rule is declared whose margin nobody has tried. Method: all sinks and models that there are. */
-UNIT_TEST(every_rule_of_every_sink_and_model_is_tried)
+static void every_rule_of_every_sink_and_model_is_tried(void **state)
 {
+    (void)state;
     for (size_t i = 0; i < catalogue_sink_count; i++) {
         for (size_t k = 0; k < catalogue_sinks[i]->timing_count; k++) {
             if (!is_covered(catalogue_sinks[i]->name, catalogue_sinks[i]->timings[k].name)) {
@@ -451,3 +454,8 @@ UNIT_TEST(every_rule_of_every_sink_and_model_is_tried)
         }
     }
 }
+
+TEST_MAIN(probe,
+          TEST(every_rule_of_every_sink_and_model_is_tried),
+          TEST(a_run_fails_exactly_where_the_margin_is_negative),
+          TEST(clocks_beyond_the_allowance_send_too_late))

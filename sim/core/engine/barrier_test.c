@@ -61,8 +61,9 @@ static uint32_t count_ahead(void)
 }
 
 /* Goal: EN-2: without alignment the state is ahead of the position, and never behind it. */
-UNIT_TEST(at_least_once_barriers_leave_state_ahead_of_the_position)
+static void at_least_once_barriers_leave_state_ahead_of_the_position(void **state)
 {
+    (void)state;
     uint32_t ahead = 0;
     uint32_t found = 0;
     for (uint64_t seed = 0; seed < 40; seed++) {
@@ -82,8 +83,9 @@ UNIT_TEST(at_least_once_barriers_leave_state_ahead_of_the_position)
 }
 
 /* Goal: E2E-6: after a restore what was ahead is replayed beside itself, and nothing is lost. */
-UNIT_TEST(at_least_once_barriers_repeat_and_do_not_lose)
+static void at_least_once_barriers_repeat_and_do_not_lose(void **state)
 {
+    (void)state;
     uint32_t twice = 0;
     for (uint64_t seed = 0; seed < 60; seed++) {
         init(TOY_STAGED, JOB_BARRIERS_AT_LEAST_ONCE);
@@ -98,8 +100,9 @@ UNIT_TEST(at_least_once_barriers_repeat_and_do_not_lose)
 }
 
 /* Goal: EN-3: what an unaligned barrier overtakes is in the checkpoint, and only that. */
-UNIT_TEST(unaligned_barriers_store_what_they_overtake)
+static void unaligned_barriers_store_what_they_overtake(void **state)
 {
+    (void)state;
     uint32_t in_flight = 0;
     for (uint64_t seed = 0; seed < 40; seed++) {
         init((enum toy_sink)(seed % 4), JOB_BARRIERS_UNALIGNED);
@@ -135,8 +138,9 @@ UNIT_TEST(unaligned_barriers_store_what_they_overtake)
 
 /* Goal: a restore delivers what was in flight once, at any parallelism; a staged sink repeats
  * nothing but what it was committing. Method: crashes by seed; the envelopes of one timeline. */
-UNIT_TEST(restored_channels_deliver_what_was_in_flight)
+static void restored_channels_deliver_what_was_in_flight(void **state)
 {
+    (void)state;
     uint32_t restored = 0;
     for (uint64_t seed = 0; seed < 150; seed++) {
         init(seed % 3 == 0 ? TOY_EAGER : TOY_STAGED, JOB_BARRIERS_UNALIGNED);
@@ -170,8 +174,9 @@ UNIT_TEST(restored_channels_deliver_what_was_in_flight)
 }
 
 /* Goal: a savepoint is aligned, also between unaligned checkpoints that are aborted. */
-UNIT_TEST(savepoints_overtake_nothing)
+static void savepoints_overtake_nothing(void **state)
 {
+    (void)state;
     uint32_t completed = 0;
     for (uint64_t seed = 0; seed < 300; seed++) {
         init(seed % 2 == 0 ? TOY_EAGER : TOY_STAGED, JOB_BARRIERS_UNALIGNED);
@@ -191,3 +196,10 @@ UNIT_TEST(savepoints_overtake_nothing)
     }
     assert_true(completed > 100);
 }
+
+TEST_MAIN(barrier,
+          TEST(savepoints_overtake_nothing),
+          TEST(at_least_once_barriers_leave_state_ahead_of_the_position),
+          TEST(at_least_once_barriers_repeat_and_do_not_lose),
+          TEST(unaligned_barriers_store_what_they_overtake),
+          TEST(restored_channels_deliver_what_was_in_flight))

@@ -38,8 +38,9 @@ static uint32_t find(uint32_t from, struct journal_entry wanted)
 
 /* Goal: FW8: nothing is committed before all writers have closed, and all that they staged is one
  * checkpoint. Method: both kinds of committer, one calm run each. */
-UNIT_TEST(all_writers_close_before_the_one_commit)
+static void all_writers_close_before_the_one_commit(void **state)
 {
+    (void)state;
     const enum toy_sink sinks[] = {TOY_STAGED, TOY_STAGED_GLOBAL};
     for (size_t i = 0; i < ARRAY_COUNT(sinks); i++) {
         init(sinks[i]);
@@ -60,8 +61,9 @@ UNIT_TEST(all_writers_close_before_the_one_commit)
 
 /* Goal: a restart behind the stage commits what it kept, and reads no input again. Method: all processes
  * die as the stage completes. */
-UNIT_TEST(a_restart_commits_what_the_stage_kept)
+static void a_restart_commits_what_the_stage_kept(void **state)
 {
+    (void)state;
     init(TOY_STAGED);
     toy_pin(&toy,
             (struct toy_pin){.site = toy_site(ENGINE_SITE_CRASH),
@@ -75,8 +77,9 @@ UNIT_TEST(a_restart_commits_what_the_stage_kept)
 
 /* Goal: a restart within the stage begins it anew, under the number of a checkpoint of its own. Method: all
  * processes die as the first writer ends, whose stage is given up. */
-UNIT_TEST(a_restart_within_the_stage_begins_it_anew)
+static void a_restart_within_the_stage_begins_it_anew(void **state)
 {
+    (void)state;
     init(TOY_STAGED);
     toy_pin(&toy,
             (struct toy_pin){.site = toy_site(ENGINE_SITE_CRASH),
@@ -92,8 +95,9 @@ UNIT_TEST(a_restart_within_the_stage_begins_it_anew)
 
 /* Goal: R11: when what the stage kept is lost, the writers run again, and what was committed is there
  * twice. Method: all die behind the first effect, and the restart brings no state. */
-UNIT_TEST(a_stage_that_is_lost_runs_again)
+static void a_stage_that_is_lost_runs_again(void **state)
 {
+    (void)state;
     init(TOY_STAGED);
     toy.config.job.stateless_restores = JOB_STATELESS_BEGINNING;
     toy_pin(&toy,
@@ -107,3 +111,9 @@ UNIT_TEST(a_stage_that_is_lost_runs_again)
     assert_true(toy_effects_least(&toy) >= 1);
     assert_int_equal(toy_effects_most(&toy), 2);
 }
+
+TEST_MAIN(batch,
+          TEST(all_writers_close_before_the_one_commit),
+          TEST(a_restart_commits_what_the_stage_kept),
+          TEST(a_restart_within_the_stage_begins_it_anew),
+          TEST(a_stage_that_is_lost_runs_again))

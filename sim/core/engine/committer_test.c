@@ -32,8 +32,9 @@ static uint32_t checkpoint_of(enum journal_kind kind, uint32_t n)
 }
 
 /* Goal: C1. Method: no commit has run when checkpoint 1 is stored, and it holds all that came. */
-UNIT_TEST(a_snapshot_holds_the_collection_before_its_commit)
+static void a_snapshot_holds_the_collection_before_its_commit(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 30, 1);
     run_to_the_end();
     const struct stored_checkpoint *first = store_get(toy.runner.store, 1);
@@ -47,8 +48,9 @@ UNIT_TEST(a_snapshot_holds_the_collection_before_its_commit)
 
 /* Goal: C1. Method: the second snapshot, taken while the first commit still runs, still holds the
  * requests of the first. */
-UNIT_TEST(progress_of_a_commit_is_never_stored)
+static void progress_of_a_commit_is_never_stored(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 30, 1);
     toy_pin(&toy, (struct toy_pin){.site = toy_site(ENGINE_SITE_NOTICE), .value = 1});
     run_to_the_end();
@@ -60,8 +62,9 @@ UNIT_TEST(progress_of_a_commit_is_never_stored)
 }
 
 /* Goal: C2, C9, two checkpoints before one notice. Method: the notice of 1 is lost. */
-UNIT_TEST(one_notice_commits_all_older_checkpoints_ascending)
+static void one_notice_commits_all_older_checkpoints_ascending(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 30, 1);
     toy_pin(&toy, (struct toy_pin){.site = toy_site(ENGINE_SITE_NOTICE), .value = 1});
     run_to_the_end();
@@ -78,8 +81,9 @@ UNIT_TEST(one_notice_commits_all_older_checkpoints_ascending)
 
 /* Goal: FW1, on a task thread a notice goes ahead of input, and so does what it lets commit. Method:
  * a slow writer, so that records wait whenever a notice comes. */
-UNIT_TEST(what_a_notice_lets_commit_is_committed_before_the_next_record)
+static void what_a_notice_lets_commit_is_committed_before_the_next_record(void **state)
 {
+    (void)state;
     uint32_t met = 0;
     toy_init(&toy, TOY_STAGED, 60, 1);
     toy.behaviour.busy_for = MS(20);
@@ -99,8 +103,9 @@ UNIT_TEST(what_a_notice_lets_commit_is_committed_before_the_next_record)
 }
 
 /* Goal: C9: a late notice, and one that comes behind the next. */
-UNIT_TEST(late_notices_lose_and_repeat_nothing)
+static void late_notices_lose_and_repeat_nothing(void **state)
 {
+    (void)state;
     for (uint32_t value = 2; value <= 3; value++) {
         toy_init(&toy, TOY_STAGED, 30, 1);
         struct toy_pin *pin =
@@ -112,8 +117,9 @@ UNIT_TEST(late_notices_lose_and_repeat_nothing)
 }
 
 /* Goal: C3. Method: checkpoint 1 is aborted once all its parts are there. */
-UNIT_TEST(committables_of_an_aborted_checkpoint_are_committed_with_the_next)
+static void committables_of_an_aborted_checkpoint_are_committed_with_the_next(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 30, 1);
     toy_pin(&toy, (struct toy_pin){.site = toy_site(ENGINE_SITE_CHECKPOINT), .value = 1});
     run_to_the_end();
@@ -128,8 +134,9 @@ UNIT_TEST(committables_of_an_aborted_checkpoint_are_committed_with_the_next)
 }
 
 /* Goal: C4, FW3 when chained. Method: crash after completion, before the notice. */
-UNIT_TEST(restored_collections_are_committed_before_any_input)
+static void restored_collections_are_committed_before_any_input(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 30, 1);
     toy.config.job.downtime[DOWNTIME_SHORT] = MS(1);
     toy_pin(&toy,
@@ -150,8 +157,9 @@ UNIT_TEST(restored_collections_are_committed_before_any_input)
 }
 
 /* Goal: FW3: with a committer on a thread of its own, either side may open first. */
-UNIT_TEST(a_separate_committer_opens_before_or_after_the_writer)
+static void a_separate_committer_opens_before_or_after_the_writer(void **state)
 {
+    (void)state;
     for (uint32_t value = 0; value <= 1; value++) {
         toy_init(&toy, TOY_STAGED, 30, 1);
         toy.config.job.chained = false;
@@ -167,8 +175,9 @@ UNIT_TEST(a_separate_committer_opens_before_or_after_the_writer)
 }
 
 /* Goal: C5. Method: the input ends between barriers 2 and 3. */
-UNIT_TEST(end_of_input_is_staged_under_the_last_barrier_and_one)
+static void end_of_input_is_staged_under_the_last_barrier_and_one(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 25, 1);
     run_to_the_end();
     uint32_t end = toy_find(&toy, 0, ENTRY(.kind = HOST_INPUT_ENDED));
@@ -179,8 +188,9 @@ UNIT_TEST(end_of_input_is_staged_under_the_last_barrier_and_one)
 }
 
 /* Goal: C5 after a restore. Method: restored from 1, the input ends before another barrier. */
-UNIT_TEST(end_of_input_counts_on_from_the_restored_checkpoint)
+static void end_of_input_counts_on_from_the_restored_checkpoint(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 15, 1);
     toy.config.job.downtime[DOWNTIME_SHORT] = MS(1);
     toy_pin(&toy,
@@ -194,8 +204,9 @@ UNIT_TEST(end_of_input_counts_on_from_the_restored_checkpoint)
 }
 
 /* Goal: C6. Method: the toy signals nothing; then it signals that it is already there. */
-UNIT_TEST(a_request_without_a_signal_counts_as_committed)
+static void a_request_without_a_signal_counts_as_committed(void **state)
 {
+    (void)state;
     for (uint32_t times = 0; times <= 100; times += 100) {
         toy_init(&toy, TOY_STAGED, 30, 1);
         toy.behaviour.signal = SINK_SIGNAL_ALREADY_COMMITTED;
@@ -206,8 +217,9 @@ UNIT_TEST(a_request_without_a_signal_counts_as_committed)
     }
 }
 
-UNIT_TEST(retry_later_is_committed_again)
+static void retry_later_is_committed_again(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 5, 1);
     toy.behaviour.signal = SINK_SIGNAL_RETRY_LATER;
     toy.behaviour.signal_times = 7;
@@ -222,8 +234,9 @@ UNIT_TEST(retry_later_is_committed_again)
 }
 
 /* Goal: C6: retries + 1 commits, then the job fails and restores. */
-UNIT_TEST(retry_later_beyond_the_limit_fails_the_job)
+static void retry_later_beyond_the_limit_fails_the_job(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 5, 1);
     toy.config.job.commit_retries = 3;
     toy.behaviour.signal = SINK_SIGNAL_RETRY_LATER;
@@ -237,8 +250,9 @@ UNIT_TEST(retry_later_beyond_the_limit_fails_the_job)
 }
 
 /* Goal: C7. Method: the first commit throws after its effects. */
-UNIT_TEST(a_failing_commit_replays_all_requests)
+static void a_failing_commit_replays_all_requests(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 9, 1);
     toy.behaviour.commits_fail = 2;
     run_to_the_end();
@@ -250,8 +264,9 @@ UNIT_TEST(a_failing_commit_replays_all_requests)
 }
 
 /* Goal: C10, chained and not. Method: a commit lasts longer than the interval. */
-UNIT_TEST(a_barrier_waits_for_a_running_commit)
+static void a_barrier_waits_for_a_running_commit(void **state)
 {
+    (void)state;
     for (uint32_t chained = 0; chained <= 1; chained++) {
         toy_init(&toy, TOY_STAGED, 40, 1);
         toy.config.job.chained = chained == 1;
@@ -271,8 +286,9 @@ UNIT_TEST(a_barrier_waits_for_a_running_commit)
 }
 
 /* Goal: C4, C14: 2 to 1 and 2 to 3. Method: crash between completion and notice, rescaled. */
-UNIT_TEST(rescaling_preserves_the_union_of_collections)
+static void rescaling_preserves_the_union_of_collections(void **state)
 {
+    (void)state;
     const uint32_t to[] = {1, 3};
     for (uint32_t i = 0; i < ARRAY_COUNT(to); i++) {
         toy_init(&toy, TOY_STAGED, 40, 4);
@@ -301,8 +317,9 @@ UNIT_TEST(rescaling_preserves_the_union_of_collections)
 }
 
 /* Goal: a collection moves whole. Method: each subtask's requests end up with one committer. */
-UNIT_TEST(a_collection_moves_whole)
+static void a_collection_moves_whole(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 40, 4);
     toy.config.job.subtasks = 3;
     toy.config.job.rescale_to[0] = 2;
@@ -331,8 +348,9 @@ UNIT_TEST(a_collection_moves_whole)
 
 /* Goal: a global committer's snapshot stops at its barrier, though one writer ran ahead. Method:
  * two checkpoints at a time; writer 1 answers the first barrier late. */
-UNIT_TEST(a_global_committer_stores_nothing_behind_the_barrier)
+static void a_global_committer_stores_nothing_behind_the_barrier(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED_GLOBAL, 60, 2);
     toy.config.job.subtasks = 2;
     toy.config.job.checkpoint_concurrent = 2;
@@ -350,8 +368,9 @@ UNIT_TEST(a_global_committer_stores_nothing_behind_the_barrier)
     require_each_record_once();
 }
 
-UNIT_TEST(a_global_committer_gets_everything_of_all_writers)
+static void a_global_committer_gets_everything_of_all_writers(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED_GLOBAL, 60, 3);
     toy.config.job.subtasks = 3;
     toy.config.job.sources = 2;
@@ -361,3 +380,24 @@ UNIT_TEST(a_global_committer_gets_everything_of_all_writers)
         toy_count(&toy, ENTRY(.kind = HOST_FINALISED, .lane = lane_make(LANE_COMMITTER, 0))), 60);
     require_each_record_once();
 }
+
+TEST_MAIN(committer,
+          TEST(a_snapshot_holds_the_collection_before_its_commit),
+          TEST(progress_of_a_commit_is_never_stored),
+          TEST(one_notice_commits_all_older_checkpoints_ascending),
+          TEST(what_a_notice_lets_commit_is_committed_before_the_next_record),
+          TEST(late_notices_lose_and_repeat_nothing),
+          TEST(committables_of_an_aborted_checkpoint_are_committed_with_the_next),
+          TEST(restored_collections_are_committed_before_any_input),
+          TEST(a_separate_committer_opens_before_or_after_the_writer),
+          TEST(end_of_input_is_staged_under_the_last_barrier_and_one),
+          TEST(end_of_input_counts_on_from_the_restored_checkpoint),
+          TEST(a_request_without_a_signal_counts_as_committed),
+          TEST(retry_later_is_committed_again),
+          TEST(retry_later_beyond_the_limit_fails_the_job),
+          TEST(a_failing_commit_replays_all_requests),
+          TEST(a_barrier_waits_for_a_running_commit),
+          TEST(rescaling_preserves_the_union_of_collections),
+          TEST(a_collection_moves_whole),
+          TEST(a_global_committer_stores_nothing_behind_the_barrier),
+          TEST(a_global_committer_gets_everything_of_all_writers))

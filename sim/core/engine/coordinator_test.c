@@ -28,8 +28,9 @@ static nanos completed_at(uint32_t checkpoint)
 
 /* Goal: what a completed checkpoint covers is exactly what its writers got before its barrier.
  * Method: several sources and subtasks, order drawn by seeds; no crash. */
-UNIT_TEST(barriers_are_aligned_over_all_channels)
+static void barriers_are_aligned_over_all_channels(void **state)
 {
+    (void)state;
     for (uint64_t seed = 0; seed < 100; seed++) {
         toy_init(&toy, TOY_EAGER, 90, 5);
         toy.config.job.sources = 3;
@@ -59,8 +60,9 @@ UNIT_TEST(barriers_are_aligned_over_all_channels)
 }
 
 /* Goal: what stands behind a barrier waits for it. Method: the writer lags behind both sources. */
-UNIT_TEST(a_channel_waits_at_its_barrier)
+static void a_channel_waits_at_its_barrier(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 2);
     toy.config.job.sources = 2;
     toy.behaviour.busy_for = MS(30);
@@ -77,8 +79,9 @@ UNIT_TEST(a_channel_waits_at_its_barrier)
 }
 
 /* Goal: back pressure stops and resumes sources, barriers included. Method: room for one record. */
-UNIT_TEST(a_channel_of_one_record_blocks_nothing_for_ever)
+static void a_channel_of_one_record_blocks_nothing_for_ever(void **state)
 {
+    (void)state;
     for (uint32_t sink = TOY_EAGER; sink <= TOY_STAGED_GLOBAL; sink++) {
         for (uint32_t burst = 1; burst <= 3; burst++) {
             toy_init(&toy, (enum toy_sink)sink, 60, 3);
@@ -96,8 +99,9 @@ UNIT_TEST(a_channel_of_one_record_blocks_nothing_for_ever)
     }
 }
 
-UNIT_TEST(a_timeout_aborts_and_fails_the_job_beyond_tolerance)
+static void a_timeout_aborts_and_fails_the_job_beyond_tolerance(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 30, 1);
     toy.config.job.checkpoint_timeout = MS(300);
     toy.config.job.checkpoint_failures_tolerated = 2;
@@ -114,8 +118,9 @@ UNIT_TEST(a_timeout_aborts_and_fails_the_job_beyond_tolerance)
 }
 
 /* Goal: tolerance is whole again after a restart. */
-UNIT_TEST(tolerance_starts_anew_with_each_attempt)
+static void tolerance_starts_anew_with_each_attempt(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 30, 1);
     toy.config.job.checkpoint_timeout = MS(300);
     toy.config.job.checkpoint_failures_tolerated = 2;
@@ -128,8 +133,9 @@ UNIT_TEST(tolerance_starts_anew_with_each_attempt)
 }
 
 /* Goal: barriers of timed-out checkpoints do not pile up without bound. */
-UNIT_TEST(barriers_behind_a_stuck_writer_are_bounded)
+static void barriers_behind_a_stuck_writer_are_bounded(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 2);
     toy.config.job.sources = 2;
     toy.config.job.checkpoint_timeout = MS(50);
@@ -142,8 +148,9 @@ UNIT_TEST(barriers_behind_a_stuck_writer_are_bounded)
     assert_true(toy.runner.store->checkpoint_count < 40);
 }
 
-UNIT_TEST(pauses_between_checkpoints_are_kept)
+static void pauses_between_checkpoints_are_kept(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy.config.job.checkpoint_interval = MS(50);
     toy.config.job.checkpoint_min_pause = MS(120);
@@ -157,8 +164,9 @@ UNIT_TEST(pauses_between_checkpoints_are_kept)
 
 /* Goal: a duration holds the completion back, and with it what comes next where one checkpoint is
  * allowed at a time. */
-UNIT_TEST(a_checkpoint_takes_its_duration)
+static void a_checkpoint_takes_its_duration(void **state)
 {
+    (void)state;
     for (uint32_t concurrent = 1; concurrent <= 2; concurrent++) {
         toy_init(&toy, TOY_STAGED, 60, 1);
         toy.config.job.checkpoint_interval = MS(50);
@@ -177,8 +185,9 @@ UNIT_TEST(a_checkpoint_takes_its_duration)
 
 /* Goal: records that arrive by themselves are late after an outage and no later than that; those that
  * keep their distance are late for good. Method: the same crash under both. */
-UNIT_TEST(late_arrivals_are_emitted_at_once)
+static void late_arrivals_are_emitted_at_once(void **state)
 {
+    (void)state;
     nanos last[2];
     for (uint32_t pace = JOB_SOURCE_STEADY; pace <= JOB_SOURCE_ARRIVALS; pace++) {
         toy_init(&toy, TOY_EAGER, 100, 1);
@@ -208,8 +217,9 @@ UNIT_TEST(late_arrivals_are_emitted_at_once)
     assert_true(last[JOB_SOURCE_STEADY] > last[JOB_SOURCE_ARRIVALS] + MS(100));
 }
 
-UNIT_TEST(one_checkpoint_at_a_time_unless_more_are_allowed)
+static void one_checkpoint_at_a_time_unless_more_are_allowed(void **state)
 {
+    (void)state;
     for (uint32_t concurrent = 1; concurrent <= 3; concurrent++) {
         toy_init(&toy, TOY_EAGER, 60, 1);
         toy.config.job.checkpoint_concurrent = concurrent;
@@ -234,8 +244,9 @@ UNIT_TEST(one_checkpoint_at_a_time_unless_more_are_allowed)
     }
 }
 
-UNIT_TEST(the_newest_checkpoints_are_retained)
+static void the_newest_checkpoints_are_retained(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy.config.job.checkpoint_retained = 2;
     toy_run(&toy);
@@ -247,8 +258,9 @@ UNIT_TEST(the_newest_checkpoints_are_retained)
 }
 
 /* Goal: FW3: no checkpoint before the restored commits are through, chained or not. */
-UNIT_TEST(no_checkpoint_starts_before_restored_commits_are_through)
+static void no_checkpoint_starts_before_restored_commits_are_through(void **state)
 {
+    (void)state;
     for (uint32_t chained = 0; chained <= 1; chained++) {
         toy_init(&toy, TOY_STAGED, 30, 1);
         toy.config.job.chained = chained == 1;
@@ -267,8 +279,9 @@ UNIT_TEST(no_checkpoint_starts_before_restored_commits_are_through)
     }
 }
 
-UNIT_TEST(bounded_input_ends_once_everywhere)
+static void bounded_input_ends_once_everywhere(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 35, 4);
     toy.config.job.sources = 2;
     toy.config.job.subtasks = 3;
@@ -279,8 +292,9 @@ UNIT_TEST(bounded_input_ends_once_everywhere)
     assert_int_equal(toy_effects_most(&toy), 1);
 }
 
-UNIT_TEST(unbounded_input_is_done_when_a_checkpoint_covers_it)
+static void unbounded_input_is_done_when_a_checkpoint_covers_it(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 35, 4);
     toy.config.job.bounded = false;
     toy_run(&toy);
@@ -292,8 +306,9 @@ UNIT_TEST(unbounded_input_is_done_when_a_checkpoint_covers_it)
     assert_int_equal(toy_effects_least(&toy), 1);
 }
 
-UNIT_TEST(a_job_without_checkpoints_ends_when_all_is_answered)
+static void a_job_without_checkpoints_ends_when_all_is_answered(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 35, 2);
     toy.config.job.checkpointing = false;
     toy_run(&toy);
@@ -304,8 +319,9 @@ UNIT_TEST(a_job_without_checkpoints_ends_when_all_is_answered)
 
 /* Goal: a job whose barriers take longer than the interval still comes to an end: no checkpoint is
  * begun that nothing is left for. */
-UNIT_TEST(barriers_slower_than_the_interval_let_a_job_end)
+static void barriers_slower_than_the_interval_let_a_job_end(void **state)
 {
+    (void)state;
     for (uint32_t sink = TOY_EAGER; sink <= TOY_STAGED_GLOBAL; sink++) {
         for (uint32_t concurrent = 1; concurrent <= 3; concurrent++) {
             toy_init(&toy, (enum toy_sink)sink, 30, 1);
@@ -324,8 +340,9 @@ UNIT_TEST(barriers_slower_than_the_interval_let_a_job_end)
 }
 
 /* Goal: injected aborts fail the job where the scenario counts them, beyond the tolerance. */
-UNIT_TEST(injected_aborts_count_where_they_are_told_to)
+static void injected_aborts_count_where_they_are_told_to(void **state)
 {
+    (void)state;
     for (uint32_t counts = 0; counts < 2; counts++) {
         toy_init(&toy, TOY_EAGER, 60, 1);
         toy.config.job.checkpoint_aborts_count = counts == 1;
@@ -346,8 +363,9 @@ UNIT_TEST(injected_aborts_count_where_they_are_told_to)
 
 /* Goal: a wall clock jumps at a notice, its own way and no further than one jump; what is staged
  * then has another origin. Method: forward, and back twice. */
-UNIT_TEST(a_clock_jumps_while_the_job_runs)
+static void a_clock_jumps_while_the_job_runs(void **state)
 {
+    (void)state;
     for (uint32_t i = 0; i < 4; i++) {
         const bool own_thread = i >= 2;
         toy_init(&toy, TOY_STAGED, 60, 1);
@@ -379,8 +397,9 @@ UNIT_TEST(a_clock_jumps_while_the_job_runs)
 
 /* Goal: FW1: with a thread of its own, a committer may hear a notice before the input that waits.
  * Method: it is busy with a commit while more committables and the notice arrive. */
-UNIT_TEST(mail_may_overtake_the_input_of_a_committer)
+static void mail_may_overtake_the_input_of_a_committer(void **state)
 {
+    (void)state;
     uint32_t overtaken = 0;
     for (uint64_t seed = 0; seed < 60; seed++) {
         toy_init(&toy, TOY_STAGED_GLOBAL, 60, 2);
@@ -400,3 +419,24 @@ UNIT_TEST(mail_may_overtake_the_input_of_a_committer)
     }
     assert_true(overtaken > 0);
 }
+
+TEST_MAIN(coordinator,
+          TEST(barriers_are_aligned_over_all_channels),
+          TEST(a_channel_waits_at_its_barrier),
+          TEST(a_channel_of_one_record_blocks_nothing_for_ever),
+          TEST(a_timeout_aborts_and_fails_the_job_beyond_tolerance),
+          TEST(tolerance_starts_anew_with_each_attempt),
+          TEST(barriers_behind_a_stuck_writer_are_bounded),
+          TEST(pauses_between_checkpoints_are_kept),
+          TEST(a_checkpoint_takes_its_duration),
+          TEST(late_arrivals_are_emitted_at_once),
+          TEST(one_checkpoint_at_a_time_unless_more_are_allowed),
+          TEST(the_newest_checkpoints_are_retained),
+          TEST(no_checkpoint_starts_before_restored_commits_are_through),
+          TEST(bounded_input_ends_once_everywhere),
+          TEST(unbounded_input_is_done_when_a_checkpoint_covers_it),
+          TEST(barriers_slower_than_the_interval_let_a_job_end),
+          TEST(injected_aborts_count_where_they_are_told_to),
+          TEST(a_clock_jumps_while_the_job_runs),
+          TEST(mail_may_overtake_the_input_of_a_committer),
+          TEST(a_job_without_checkpoints_ends_when_all_is_answered))

@@ -30,8 +30,9 @@ static const struct journal_entry *restart(void)
 }
 
 /* The toy service stores a repeated commit again, which shows what was committed before the crash. */
-UNIT_TEST(downtime_begins_at_its_moment)
+static void downtime_begins_at_its_moment(void **state)
 {
+    (void)state;
     static const struct {
         enum delay_moment moment;
         uint32_t restored;
@@ -50,16 +51,18 @@ UNIT_TEST(downtime_begins_at_its_moment)
     }
 }
 
-UNIT_TEST(a_short_downtime_lasts_the_restart_delay)
+static void a_short_downtime_lasts_the_restart_delay(void **state)
 {
+    (void)state;
     prepare(DELAY_DOWNTIME, DELAY_BEFORE_COMMIT);
     toy.config.job.delay.length = MS(1);
     toy_run(&toy);
     assert_int_equal(restart()->time, delay_of(toy.runner.world)->begin + MS(110));
 }
 
-UNIT_TEST(a_month_of_any_delay_takes_few_events_and_no_restart_attempt)
+static void a_month_of_any_delay_takes_few_events_and_no_restart_attempt(void **state)
 {
+    (void)state;
     for (enum delay_kind kind = DELAY_DOWNTIME; kind < DELAY_KIND_COUNT; kind++) {
         prepare(kind, DELAY_BEFORE_CHECKPOINT);
         toy.config.job.restart_attempts = 1;
@@ -87,19 +90,28 @@ static void run_until_stopped(nanos window)
     assert_int_equal(toy.result.end, RUN_END_FAILED);
 }
 
-UNIT_TEST(only_a_stop_after_the_window_counts_as_expired)
+static void only_a_stop_after_the_window_counts_as_expired(void **state)
 {
+    (void)state;
     run_until_stopped(LENGTH);
     assert_int_equal(toy.result.failed_reason, SINK_REASON_EXPIRED);
     run_until_stopped(LENGTH + MINUTES(1));
     assert_int_not_equal(toy.result.failed_reason, SINK_REASON_EXPIRED);
 }
 
-UNIT_TEST(a_row_is_kept_by_its_committable_until_its_staging_expires)
+static void a_row_is_kept_by_its_committable_until_its_staging_expires(void **state)
 {
+    (void)state;
     run_until_stopped(LENGTH);
     assert_false(recovery_window_keeps(toy.runner.judge, 1));
     assert_true(recovery_window_keeps(toy.runner.judge, 3));
     toy.runner.world->limits.staged_rows = DAYS(7);
     assert_false(recovery_window_keeps(toy.runner.judge, 3));
 }
+
+TEST_MAIN(delay,
+          TEST(downtime_begins_at_its_moment),
+          TEST(a_short_downtime_lasts_the_restart_delay),
+          TEST(a_month_of_any_delay_takes_few_events_and_no_restart_attempt),
+          TEST(only_a_stop_after_the_window_counts_as_expired),
+          TEST(a_row_is_kept_by_its_committable_until_its_staging_expires))

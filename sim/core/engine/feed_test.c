@@ -153,8 +153,9 @@ static enum feed_ending ending(void)
     return feed_outcome(feed_of(source.world)).ending;
 }
 
-UNIT_TEST(a_worker_that_stores_first_survives_a_kill)
+static void a_worker_that_stores_first_survives_a_kill(void **state)
 {
+    (void)state;
     assert_int_equal(run(STORES_FIRST, ENGINE_SITE_WORKER_SIGNAL, 1), 0);
     assert_int_equal(toy.result.crashes, 1);
     assert_int_equal(ending(), FEED_ALL_RELEASED);
@@ -162,15 +163,17 @@ UNIT_TEST(a_worker_that_stores_first_survives_a_kill)
     assert_int_equal(toy.result.crashes, 0);
 }
 
-UNIT_TEST(an_early_acknowledgement_is_a_loss_only_with_a_kill)
+static void an_early_acknowledgement_is_a_loss_only_with_a_kill(void **state)
 {
+    (void)state;
     assert_int_equal(run(ACKNOWLEDGES_FIRST, 0, 0), 0);
     assert_int_equal(run(ACKNOWLEDGES_FIRST, ENGINE_SITE_WORKER_EARLY_ACK, 0), 1);
     assert_int_equal(toy.result.findings[0].finding.class, FINDING_LOSS);
 }
 
-UNIT_TEST(a_row_that_the_source_holds_is_not_lost)
+static void a_row_that_the_source_holds_is_not_lost(void **state)
 {
+    (void)state;
     assert_int_equal(run(NEVER_ACKNOWLEDGES, 0, 0), 0);
     assert_int_equal(ending(), FEED_LEFT_UNACKNOWLEDGED);
     assert_int_equal(run(ONLY_READS, 0, 0), 0);
@@ -178,8 +181,9 @@ UNIT_TEST(a_row_that_the_source_holds_is_not_lost)
     assert_int_equal(toy.result.end, RUN_END_COMPLETE);
 }
 
-UNIT_TEST(a_worker_that_reads_nothing_after_a_restart_is_stuck)
+static void a_worker_that_reads_nothing_after_a_restart_is_stuck(void **state)
 {
+    (void)state;
     assert_int_equal(run(READS_NOTHING, 0, 0), 0);
     assert_int_equal(toy.result.end, RUN_END_STUCK);
     assert_int_equal(toy_count(&toy, (struct journal_entry){.kind = HOST_JOB_STARTED}), 2);
@@ -202,16 +206,18 @@ static enum feed_ending run_with_spares(enum habit habit, struct feed_habits hab
     return ending();
 }
 
-UNIT_TEST(spare_rows_come_only_to_a_worker_that_is_behind)
+static void spare_rows_come_only_to_a_worker_that_is_behind(void **state)
 {
+    (void)state;
     assert_int_equal(run_with_spares(STORES_FIRST, (struct feed_habits){0}), FEED_ALL_RELEASED);
     assert_int_equal(source.count, 3);
     assert_int_equal(run_with_spares(WAITS_FOR_FIVE, (struct feed_habits){0}), FEED_ALL_RELEASED);
     assert_int_equal(source.count, RECORDS);
 }
 
-UNIT_TEST(only_a_probe_restarts_a_worker_that_hangs)
+static void only_a_probe_restarts_a_worker_that_hangs(void **state)
 {
+    (void)state;
     const struct feed_habits probed = {.has_probe = true};
     assert_int_equal(run_with_spares(HANGS_ONCE, (struct feed_habits){0}), FEED_STUCK);
     assert_int_equal(toy_count(&toy, (struct journal_entry){.kind = HOST_JOB_STARTED}), 1);
@@ -219,8 +225,9 @@ UNIT_TEST(only_a_probe_restarts_a_worker_that_hangs)
     assert_int_equal(run_with_spares(ONLY_READS, probed), FEED_STUCK);
 }
 
-UNIT_TEST(every_outcome_for_workers_is_reached)
+static void every_outcome_for_workers_is_reached(void **state)
 {
+    (void)state;
     (void)run(ACKNOWLEDGES_FIRST, 0, 0);
     for (const struct choice_site *site = engine_sites; site < engine_sites + engine_site_count;
          site++) {
@@ -239,3 +246,12 @@ UNIT_TEST(every_outcome_for_workers_is_reached)
         }
     }
 }
+
+TEST_MAIN(feed,
+          TEST(spare_rows_come_only_to_a_worker_that_is_behind),
+          TEST(only_a_probe_restarts_a_worker_that_hangs),
+          TEST(every_outcome_for_workers_is_reached),
+          TEST(a_worker_that_stores_first_survives_a_kill),
+          TEST(an_early_acknowledgement_is_a_loss_only_with_a_kill),
+          TEST(a_row_that_the_source_holds_is_not_lost),
+          TEST(a_worker_that_reads_nothing_after_a_restart_is_stuck))

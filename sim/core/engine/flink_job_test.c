@@ -263,8 +263,9 @@ static enum feed_ending ending(void)
     return feed_outcome(feed_of(cluster.world)).ending;
 }
 
-UNIT_TEST(a_committed_row_may_wait_in_state)
+static void a_committed_row_may_wait_in_state(void **state)
 {
+    (void)state;
     assert_int_equal(run(HOLDS_IN_STATE, KILL), 0);
     assert_int_equal(toy.result.crashes, 1);
     assert_int_equal(ending(), FEED_ALL_RELEASED);
@@ -272,8 +273,9 @@ UNIT_TEST(a_committed_row_may_wait_in_state)
     assert_int_equal(flink_job_scale(feed_of(cluster.world)), 1);
 }
 
-UNIT_TEST(a_row_that_no_checkpoint_has_is_lost_at_a_restore)
+static void a_row_that_no_checkpoint_has_is_lost_at_a_restore(void **state)
 {
+    (void)state;
     assert_int_equal(run(HOLDS_IN_FIELD, NO_FAILURE), 0);
     assert_true(run(HOLDS_IN_FIELD, KILL) > 0);
     assert_int_equal(toy.result.findings[0].finding.class, FINDING_LOSS);
@@ -281,16 +283,18 @@ UNIT_TEST(a_row_that_no_checkpoint_has_is_lost_at_a_restore)
     assert_int_equal(toy.result.crashes, 0);
 }
 
-UNIT_TEST(a_drain_closes_the_last_windows)
+static void a_drain_closes_the_last_windows(void **state)
 {
+    (void)state;
     assert_int_equal(run(WAITS_FOR_WATERMARK, NO_FAILURE), 0);
     assert_true(feed_sightings(feed_of(cluster.world)).job.needed_drain);
     assert_int_equal(run(HOLDS_IN_STATE, NO_FAILURE), 0);
     assert_false(cluster.is_finished);
 }
 
-UNIT_TEST(the_clock_jumps_to_a_distant_timer_and_not_for_ever)
+static void the_clock_jumps_to_a_distant_timer_and_not_for_ever(void **state)
 {
+    (void)state;
     static const enum habit habits[] = {WAITS_FOR_TIMER, HOLDS_IN_STATE};
     for (size_t i = 0; i < ARRAY_COUNT(habits); i++) {
         prepare(habits[i]);
@@ -303,16 +307,18 @@ UNIT_TEST(the_clock_jumps_to_a_distant_timer_and_not_for_ever)
     }
 }
 
-UNIT_TEST(a_job_that_never_settles_has_stalled_and_lost_nothing)
+static void a_job_that_never_settles_has_stalled_and_lost_nothing(void **state)
 {
+    (void)state;
     assert_int_equal(run(NEVER_CHECKPOINTS, NO_FAILURE), 0);
     assert_int_equal(ending(), FEED_STUCK);
     assert_int_equal(run(KEEPS_FAILING, NO_FAILURE), 0);
     assert_int_equal(ending(), FEED_STUCK);
 }
 
-UNIT_TEST(every_failure_is_injected_and_a_correct_job_survives_it)
+static void every_failure_is_injected_and_a_correct_job_survives_it(void **state)
 {
+    (void)state;
     const uint16_t count = (uint16_t)engine_sites[ENGINE_SITE_JOB_FAILURE].outcome_count;
     for (uint16_t failure = 1; failure < count; failure++) {
         /* The last one restores an older checkpoint, which needs engine.older_restores. */
@@ -324,8 +330,9 @@ UNIT_TEST(every_failure_is_injected_and_a_correct_job_survives_it)
     }
 }
 
-UNIT_TEST(a_checkpoint_that_overtakes_a_slow_write_is_followed_by_a_kill)
+static void a_checkpoint_that_overtakes_a_slow_write_is_followed_by_a_kill(void **state)
 {
+    (void)state;
     prepare(HOLDS_IN_STATE);
     (void)toy_pin(&toy, (struct toy_pin){.site = toy_site(ENGINE_SITE_JOB_WRITE), .value = 1});
     toy_run(&toy);
@@ -342,8 +349,9 @@ static uint32_t run_with_checkpoint_fault(enum habit habit, uint16_t fault)
     return toy.result.finding_count;
 }
 
-UNIT_TEST(a_job_must_not_need_each_notification)
+static void a_job_must_not_need_each_notification(void **state)
 {
+    (void)state;
     assert_int_equal(run(NEEDS_EACH_NOTIFICATION, NO_FAILURE), 0);
     for (uint16_t fault = 1; fault < engine_sites[ENGINE_SITE_JOB_CHECKPOINT].outcome_count;
          fault++) {
@@ -355,8 +363,9 @@ UNIT_TEST(a_job_must_not_need_each_notification)
     }
 }
 
-UNIT_TEST(a_job_that_fails_terminally_stays_down_unless_it_retains_checkpoints)
+static void a_job_that_fails_terminally_stays_down_unless_it_retains_checkpoints(void **state)
 {
+    (void)state;
     assert_int_equal(run(NEVER_RESTARTS, ONE_TASK), 0);
     assert_int_equal(ending(), FEED_STUCK);
     assert_int_equal(run(NEVER_RESTARTS, KILL), 0);
@@ -364,3 +373,15 @@ UNIT_TEST(a_job_that_fails_terminally_stays_down_unless_it_retains_checkpoints)
     assert_int_equal(run(NEVER_RESTARTS_BUT_RETAINS, ONE_TASK), 0);
     assert_int_equal(ending(), FEED_ALL_RELEASED);
 }
+
+TEST_MAIN(flink_job,
+          TEST(a_job_must_not_need_each_notification),
+          TEST(a_job_that_fails_terminally_stays_down_unless_it_retains_checkpoints),
+          TEST(every_failure_is_injected_and_a_correct_job_survives_it),
+          TEST(a_checkpoint_that_overtakes_a_slow_write_is_followed_by_a_kill),
+
+          TEST(a_committed_row_may_wait_in_state),
+          TEST(a_row_that_no_checkpoint_has_is_lost_at_a_restore),
+          TEST(a_drain_closes_the_last_windows),
+          TEST(the_clock_jumps_to_a_distant_timer_and_not_for_ever),
+          TEST(a_job_that_never_settles_has_stalled_and_lost_nothing))

@@ -27,8 +27,9 @@ static struct toy *make_toy(enum toy_sink sink, uint32_t records, uint32_t subta
     return toy;
 }
 
-UNIT_TEST(committables_staged_after_the_end_of_input_are_lost)
+static void committables_staged_after_the_end_of_input_are_lost(void **state)
 {
+    (void)state;
     struct toy *toy = make_toy(TOY_STAGED, 15, 1);
     toy->behaviour.ignores_end_of_input = true;
     toy_run(toy);
@@ -38,8 +39,9 @@ UNIT_TEST(committables_staged_after_the_end_of_input_are_lost)
     free(toy);
 }
 
-UNIT_TEST(a_flush_after_the_end_of_input_is_data_loss)
+static void a_flush_after_the_end_of_input_is_data_loss(void **state)
 {
+    (void)state;
     struct toy *toy = make_toy(TOY_EAGER, 15, 1);
     toy->behaviour.sends_at_barriers = true;
     toy_run(toy);
@@ -69,16 +71,18 @@ static struct toy *run_rescaled_from_five_to_two(enum toy_sink sink)
     return toy;
 }
 
-UNIT_TEST(rescaling_splits_writer_state_into_consecutive_runs)
+static void rescaling_splits_writer_state_into_consecutive_runs(void **state)
 {
+    (void)state;
     struct toy *toy = run_rescaled_from_five_to_two(TOY_STATEFUL);
     assert_int_equal(toy->behaviour.piece_origins[0], 0x07);
     assert_int_equal(toy->behaviour.piece_origins[1], 0x18);
     free(toy);
 }
 
-UNIT_TEST(rescaling_splits_committer_state_into_consecutive_runs)
+static void rescaling_splits_committer_state_into_consecutive_runs(void **state)
 {
+    (void)state;
     struct toy *toy = run_rescaled_from_five_to_two(TOY_STAGED);
     for (uint32_t old = 0; old < 5; old++) {
         const lane owner = lane_make(LANE_COMMITTER, old < 3 ? 0 : 1);
@@ -89,8 +93,9 @@ UNIT_TEST(rescaling_splits_committer_state_into_consecutive_runs)
     free(toy);
 }
 
-UNIT_TEST(without_checkpoints_the_end_of_input_commits)
+static void without_checkpoints_the_end_of_input_commits(void **state)
 {
+    (void)state;
     for (uint32_t topology = 0; topology < 3; topology++) {
         struct toy *toy = make_toy(topology == 2 ? TOY_STAGED_GLOBAL : TOY_STAGED, 20, 2);
         toy->config.job.chained = topology == 0;
@@ -117,8 +122,9 @@ static uint32_t stops_after_a_timeout(struct toy *toy)
     return toy_count(toy, ENTRY(.kind = HOST_JOB_STOPPED));
 }
 
-UNIT_TEST(a_savepoint_that_times_out_is_no_checkpoint_failure)
+static void a_savepoint_that_times_out_is_no_checkpoint_failure(void **state)
 {
+    (void)state;
     struct toy *toy = make_toy(TOY_EAGER, 40, 1);
     assert_int_equal(stops_after_a_timeout(toy), 1);
     toy->config.job.savepoint.at = JOB_SAVEPOINT_FIRST;
@@ -126,8 +132,9 @@ UNIT_TEST(a_savepoint_that_times_out_is_no_checkpoint_failure)
     free(toy);
 }
 
-UNIT_TEST(an_abort_that_does_not_count_leaves_the_tolerance_intact)
+static void an_abort_that_does_not_count_leaves_the_tolerance_intact(void **state)
 {
+    (void)state;
     for (uint32_t counts = 0; counts < 2; counts++) {
         struct toy *toy = make_toy(TOY_EAGER, 40, 1);
         toy->config.job.checkpoint_failures_tolerated = 1;
@@ -139,3 +146,12 @@ UNIT_TEST(an_abort_that_does_not_count_leaves_the_tolerance_intact)
         free(toy);
     }
 }
+
+TEST_MAIN(flink_rules,
+          TEST(committables_staged_after_the_end_of_input_are_lost),
+          TEST(a_flush_after_the_end_of_input_is_data_loss),
+          TEST(rescaling_splits_writer_state_into_consecutive_runs),
+          TEST(rescaling_splits_committer_state_into_consecutive_runs),
+          TEST(without_checkpoints_the_end_of_input_commits),
+          TEST(a_savepoint_that_times_out_is_no_checkpoint_failure),
+          TEST(an_abort_that_does_not_count_leaves_the_tolerance_intact))

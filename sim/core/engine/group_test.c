@@ -46,8 +46,9 @@ static void disturb_once(uint32_t outcome)
     assert_int_equal(toy.result.end, RUN_END_COMPLETE);
 }
 
-UNIT_TEST(without_faults_each_record_is_read_once)
+static void without_faults_each_record_is_read_once(void **state)
 {
+    (void)state;
     prepare(false);
     toy_run(&toy);
     assert_int_equal(toy.result.end, RUN_END_COMPLETE);
@@ -66,22 +67,25 @@ static uint32_t revoked_by_a_move(bool is_cooperative)
     return group.revoked - at_start;
 }
 
-UNIT_TEST(only_an_eager_rebalance_revokes_partitions_that_stay)
+static void only_an_eager_rebalance_revokes_partitions_that_stay(void **state)
 {
+    (void)state;
     assert_int_equal(revoked_by_a_move(true), 1);
     assert_int_equal(revoked_by_a_move(false), PARTITIONS);
 }
 
-UNIT_TEST(an_expelled_task_loses_its_partitions_and_joins_again)
+static void an_expelled_task_loses_its_partitions_and_joins_again(void **state)
 {
+    (void)state;
     prepare(true);
     disturb_once(EXPELLED);
     assert_int_equal(group.losses, 1);
     assert_int_equal(toy_count(&toy, (struct journal_entry){.kind = HOST_EXPELLED}), 1);
 }
 
-UNIT_TEST(a_task_that_is_unaware_of_its_expulsion_reads_on_and_cannot_commit)
+static void a_task_that_is_unaware_of_its_expulsion_reads_on_and_cannot_commit(void **state)
 {
+    (void)state;
     prepare(true);
     disturb_once(UNAWARE);
     assert_true(group.fenced > 0);
@@ -93,8 +97,9 @@ UNIT_TEST(a_task_that_is_unaware_of_its_expulsion_reads_on_and_cannot_commit)
 }
 
 /* A partition's next owner starts at its committed offset, so nothing is passed over. */
-UNIT_TEST(every_record_is_read_under_all_faults)
+static void every_record_is_read_under_all_faults(void **state)
 {
+    (void)state;
     for (uint32_t seed = 0; seed < 300; seed++) {
         prepare(seed % 2 == 0);
         toy_allow_all(&toy);
@@ -109,8 +114,9 @@ UNIT_TEST(every_record_is_read_under_all_faults)
     }
 }
 
-UNIT_TEST(a_zombie_lives_for_at_most_an_hour)
+static void a_zombie_lives_for_at_most_an_hour(void **state)
 {
+    (void)state;
     const struct choice_site *site = toy_site(ENGINE_SITE_CRASH);
     uint32_t outcome = 0;
     while (strcmp(site->outcomes[outcome].name, "lost_contact_after_release") != 0) {
@@ -127,8 +133,9 @@ UNIT_TEST(a_zombie_lives_for_at_most_an_hour)
     assert_in_range(toy.result.ended_at, HOURS(1), HOURS(2));
 }
 
-UNIT_TEST(a_task_that_never_commits_is_stuck_after_few_calls)
+static void a_task_that_never_commits_is_stuck_after_few_calls(void **state)
 {
+    (void)state;
     prepare(false);
     group.never_commits = true;
     toy.config.facts.liveness_bound = HOURS(10);
@@ -147,8 +154,19 @@ static uint32_t blamed_for_not_stopping(bool is_held_up)
     return toy_count(&toy, (struct journal_entry){.kind = HOST_CONTRACT});
 }
 
-UNIT_TEST(a_task_that_does_not_stop_is_blamed_unless_it_is_held_up)
+static void a_task_that_does_not_stop_is_blamed_unless_it_is_held_up(void **state)
 {
+    (void)state;
     assert_int_equal(blamed_for_not_stopping(false), 2);
     assert_int_equal(blamed_for_not_stopping(true), 0);
 }
+
+TEST_MAIN(group,
+          TEST(a_task_that_does_not_stop_is_blamed_unless_it_is_held_up),
+          TEST(without_faults_each_record_is_read_once),
+          TEST(only_an_eager_rebalance_revokes_partitions_that_stay),
+          TEST(an_expelled_task_loses_its_partitions_and_joins_again),
+          TEST(a_task_that_is_unaware_of_its_expulsion_reads_on_and_cannot_commit),
+          TEST(every_record_is_read_under_all_faults),
+          TEST(a_zombie_lives_for_at_most_an_hour),
+          TEST(a_task_that_never_commits_is_stuck_after_few_calls))

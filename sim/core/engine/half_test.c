@@ -25,8 +25,9 @@ static void require_rule(enum toy_sink sink, enum toy_misdeed misdeed, enum cont
     assert_int_equal(toy_count(&toy, ENTRY(.kind = HOST_CONTRACT)), 1);
 }
 
-UNIT_TEST(broken_rules_are_named)
+static void broken_rules_are_named(void **state)
 {
+    (void)state;
     require_rule(TOY_EAGER, TOY_TWO_BARRIER_ANSWERS, CONTRACT_TWO_BARRIER_ANSWERS);
     require_rule(
         TOY_EAGER, TOY_BARRIER_ANSWER_WITHOUT_BARRIER, CONTRACT_BARRIER_DONE_WITHOUT_BARRIER);
@@ -54,8 +55,9 @@ UNIT_TEST(broken_rules_are_named)
 }
 
 /* Goal: an overflow is noted; what was overwritten is lost, here the answer to a record. */
-UNIT_TEST(too_many_effects_are_noted)
+static void too_many_effects_are_noted(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 30, 1);
     toy.config.facts.liveness_bound = MINUTES(1);
     toy.config.safety_bound = MINUTES(1);
@@ -74,8 +76,9 @@ static void prepare_closing(enum toy_misdeed misdeed)
     toy.config.job.restart_attempts = 1;
 }
 
-UNIT_TEST(a_send_after_close_is_noted_and_lands)
+static void a_send_after_close_is_noted_and_lands(void **state)
 {
+    (void)state;
     prepare_closing(TOY_SEND_AFTER_CLOSE);
     toy_run(&toy);
     assert_int_equal(broken(CONTRACT_SEND_AFTER_CLOSE), 1);
@@ -91,8 +94,9 @@ UNIT_TEST(a_send_after_close_is_noted_and_lands)
 
 /* Goal: what is sent between the decision to close and CLOSE is no breach. Method: two subtasks
  * with many sends; one fails the job. */
-UNIT_TEST(a_send_before_close_arrives_is_no_breach)
+static void a_send_before_close_arrives_is_no_breach(void **state)
 {
+    (void)state;
     for (uint64_t seed = 0; seed < 50; seed++) {
         toy_init(&toy, TOY_EAGER, 60, 2);
         toy.config.job.subtasks = 2;
@@ -107,8 +111,9 @@ UNIT_TEST(a_send_before_close_arrives_is_no_breach)
     }
 }
 
-UNIT_TEST(close_is_waited_for_in_bounded_time)
+static void close_is_waited_for_in_bounded_time(void **state)
 {
+    (void)state;
     prepare_closing(TOY_NO_MISDEED);
     toy.behaviour.close_unanswered = true;
     toy.config.job.close_bound = SECONDS(3);
@@ -124,8 +129,9 @@ UNIT_TEST(close_is_waited_for_in_bounded_time)
 }
 
 /* Goal: sends beyond the room of a step follow with MORE. */
-UNIT_TEST(more_follows_when_the_room_is_used_up)
+static void more_follows_when_the_room_is_used_up(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 2, 1);
     toy.config.job.bounded = false; /* the end of input would be one more step */
     toy.behaviour.burst = 100;
@@ -137,8 +143,9 @@ UNIT_TEST(more_follows_when_the_room_is_used_up)
 }
 
 /* Goal: while busy, neither record nor barrier. Method: busy for 35 ms after each record. */
-UNIT_TEST(busy_stops_records_and_barriers)
+static void busy_stops_records_and_barriers(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 10, 1);
     toy.behaviour.busy_for = MS(35);
     toy_run(&toy);
@@ -155,8 +162,9 @@ UNIT_TEST(busy_stops_records_and_barriers)
     assert_int_equal(toy_effects_most(&toy), 1);
 }
 
-UNIT_TEST(a_dropped_record_reaches_the_policy_and_comes_back)
+static void a_dropped_record_reaches_the_policy_and_comes_back(void **state)
 {
+    (void)state;
     const uint8_t policies[] = {TOY_POLICY_DROP, TOY_POLICY_SLOW};
     for (uint32_t i = 0; i < ARRAY_COUNT(policies); i++) {
         toy_init(&toy, TOY_EAGER, 20, 1);
@@ -173,8 +181,9 @@ UNIT_TEST(a_dropped_record_reaches_the_policy_and_comes_back)
     }
 }
 
-UNIT_TEST(a_fail_verdict_fails_the_job_for_good)
+static void a_fail_verdict_fails_the_job_for_good(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 20, 1);
     toy.config.job.restart_attempts = 2;
     toy.behaviour.poison = 7;
@@ -186,8 +195,9 @@ UNIT_TEST(a_fail_verdict_fails_the_job_for_good)
     assert_int_equal(journal_at(toy_journal(&toy), failed)->a, SINK_REASON_POLICY);
 }
 
-UNIT_TEST(a_policy_that_fails_itself_fails_the_job)
+static void a_policy_that_fails_itself_fails_the_job(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 20, 1);
     toy.config.job.restart_attempts = 1;
     toy.behaviour.poison = 7;
@@ -199,8 +209,9 @@ UNIT_TEST(a_policy_that_fails_itself_fails_the_job)
 }
 
 /* Goal: a sink that answers each verdict with the same failure does not hang the host. */
-UNIT_TEST(verdicts_that_go_round_are_cut_off)
+static void verdicts_that_go_round_are_cut_off(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 20, 1);
     toy.config.facts.liveness_bound = MINUTES(1);
     toy.config.safety_bound = MINUTES(1);
@@ -213,8 +224,9 @@ UNIT_TEST(verdicts_that_go_round_are_cut_off)
 }
 
 /* Goal: wherever an allocation fails, the run ends by its rules. */
-UNIT_TEST(any_failing_allocation_ends_cleanly)
+static void any_failing_allocation_ends_cleanly(void **state)
 {
+    (void)state;
     for (uint32_t sink = TOY_EAGER; sink <= TOY_STAGED_GLOBAL; sink++) {
         for (uint64_t nth = 1; nth <= 150; nth++) {
             toy_init(&toy, (enum toy_sink)sink, 20, 2);
@@ -229,8 +241,9 @@ UNIT_TEST(any_failing_allocation_ends_cleanly)
     }
 }
 
-UNIT_TEST(a_half_that_fails_to_open_is_restarted)
+static void a_half_that_fails_to_open_is_restarted(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 20, 1);
     toy.behaviour.opens_fail = 2;
     toy_run(&toy);
@@ -238,3 +251,18 @@ UNIT_TEST(a_half_that_fails_to_open_is_restarted)
     assert_int_equal(toy_count(&toy, ENTRY(.kind = HOST_JOB_STARTED)), 3);
     assert_int_equal(toy_effects_most(&toy), 1);
 }
+
+TEST_MAIN(half,
+          TEST(broken_rules_are_named),
+          TEST(too_many_effects_are_noted),
+          TEST(a_send_after_close_is_noted_and_lands),
+          TEST(a_send_before_close_arrives_is_no_breach),
+          TEST(close_is_waited_for_in_bounded_time),
+          TEST(more_follows_when_the_room_is_used_up),
+          TEST(busy_stops_records_and_barriers),
+          TEST(a_dropped_record_reaches_the_policy_and_comes_back),
+          TEST(a_fail_verdict_fails_the_job_for_good),
+          TEST(a_policy_that_fails_itself_fails_the_job),
+          TEST(verdicts_that_go_round_are_cut_off),
+          TEST(any_failing_allocation_ends_cleanly),
+          TEST(a_half_that_fails_to_open_is_restarted))

@@ -60,8 +60,9 @@ static nanos start_of(uint16_t attempt)
 
 /* Goal: wherever a subtask, all of them or the coordinator die, no record is lost; an eager sink may
  * repeat, and a staged one repeats only what it was committing. */
-UNIT_TEST(a_crash_after_any_event_loses_nothing)
+static void a_crash_after_any_event_loses_nothing(void **state)
 {
+    (void)state;
     const uint32_t values[] = {CRASH_SUBTASK_SHORT, CRASH_ALL_SHORT, CRASH_COORDINATOR_SHORT};
     for (uint32_t sink = TOY_EAGER; sink <= TOY_STAGED_GLOBAL; sink++) {
         for (uint32_t i = 0; i < ARRAY_COUNT(values); i++) {
@@ -86,8 +87,9 @@ UNIT_TEST(a_crash_after_any_event_loses_nothing)
 }
 
 /* Goal: C9: a coordinator that dies between completion and notice sends none. */
-UNIT_TEST(a_coordinator_dies_between_completion_and_notice)
+static void a_coordinator_dies_between_completion_and_notice(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 30, 1);
     toy.config.job.downtime[DOWNTIME_SHORT] = MS(1);
     pin_crash(CRASH_COORDINATOR_SHORT, HOST_CHECKPOINT_COMPLETED, 1);
@@ -99,8 +101,9 @@ UNIT_TEST(a_coordinator_dies_between_completion_and_notice)
 }
 
 /* Goal: the others go on until the crash is noticed, and get CLOSE then. */
-UNIT_TEST(the_other_subtasks_are_closed_once_the_crash_is_noticed)
+static void the_other_subtasks_are_closed_once_the_crash_is_noticed(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 2);
     toy.config.job.subtasks = 2;
     toy.config.job.downtime[DOWNTIME_SHORT] = MS(1);
@@ -116,8 +119,9 @@ UNIT_TEST(the_other_subtasks_are_closed_once_the_crash_is_noticed)
     assert_int_equal(toy_count(&toy, ENTRY(.kind = HOST_CRASHED)), 2); /* writer and policy */
 }
 
-UNIT_TEST(downtime_lasts_as_long_as_its_class)
+static void downtime_lasts_as_long_as_its_class(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 30, 1);
     toy.config.job.downtime[DOWNTIME_AFTER_RELEASE] = MINUTES(20);
     pin_crash(CRASH_SUBTASK_AFTER_RELEASE, HOST_CHECKPOINT_COMPLETED, 1);
@@ -127,8 +131,9 @@ UNIT_TEST(downtime_lasts_as_long_as_its_class)
 }
 
 /* Goal: heal brings the dead back at once. */
-UNIT_TEST(heal_ends_a_downtime)
+static void heal_ends_a_downtime(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 30, 1);
     toy.config.job.downtime[DOWNTIME_AFTER_RELEASE] = MINUTES(20);
     toy.config.safety_bound = SECONDS(30);
@@ -140,8 +145,9 @@ UNIT_TEST(heal_ends_a_downtime)
 
 /* Goal: nobody waits for the end of a pause whose process is dead. Method: a writer, or the committer,
  * is paused for two hours and dies in it; what takes its place is heard of within a second. */
-UNIT_TEST(a_pause_ends_with_its_process)
+static void a_pause_ends_with_its_process(void **state)
 {
+    (void)state;
     for (uint32_t kind = CRASH_SUBTASK_SHORT; kind <= CRASH_ALL_SHORT; kind += 5) {
         for (uint32_t committer = 0; committer < 2; committer++) {
             toy_init(&toy, committer == 1 ? TOY_STAGED : TOY_EAGER, 24, 1);
@@ -164,8 +170,9 @@ UNIT_TEST(a_pause_ends_with_its_process)
 
 /* Goal: a zombie goes on while its replacement runs, and ends. Method: it retries a request whose
  * answers are lost. */
-UNIT_TEST(a_zombie_keeps_sending_and_then_ends)
+static void a_zombie_keeps_sending_and_then_ends(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 200, 1);
     toy.config.job.downtime[DOWNTIME_SHORT] = MS(100);
     toy.config.job.downtime[DOWNTIME_REQUEST] = SECONDS(3);
@@ -188,8 +195,9 @@ UNIT_TEST(a_zombie_keeps_sending_and_then_ends)
                      toy_journal(&toy)->count);
 }
 
-UNIT_TEST(a_zombie_is_not_given_its_commit_again)
+static void a_zombie_is_not_given_its_commit_again(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STAGED, 60, 1);
     toy.config.job.downtime[DOWNTIME_SHORT] = MS(100);
     toy.config.job.detection_delay = SECONDS(1);
@@ -201,8 +209,9 @@ UNIT_TEST(a_zombie_is_not_given_its_commit_again)
 }
 
 /* Goal: a zombie gets no record twice, although it reads on until the job notices its loss. */
-UNIT_TEST(a_zombie_writes_each_record_once)
+static void a_zombie_writes_each_record_once(void **state)
 {
+    (void)state;
     uint32_t fed = 0;
     for (uint64_t seed = 0; seed < 300; seed++) {
         toy_init(&toy, TOY_EAGER, 20, 1);
@@ -226,8 +235,9 @@ UNIT_TEST(a_zombie_writes_each_record_once)
 }
 
 /* Goal: what a zombie had sent lands after its end. Method: it ends while a request is late. */
-UNIT_TEST(late_requests_of_a_zombie_land)
+static void late_requests_of_a_zombie_land(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 200, 1);
     toy.config.job.downtime[DOWNTIME_SHORT] = MS(100);
     toy.config.job.zombies = true;
@@ -241,8 +251,9 @@ UNIT_TEST(late_requests_of_a_zombie_land)
 }
 
 /* Goal: a zombie's failed record goes to its own policy. Method: all zombies of all seeds. */
-UNIT_TEST(a_zombie_speaks_to_its_own_policy)
+static void a_zombie_speaks_to_its_own_policy(void **state)
 {
+    (void)state;
     uint32_t zombies = 0;
     for (uint64_t seed = 0; seed < 300; seed++) {
         toy_init(&toy, TOY_EAGER, 60, 2);
@@ -261,8 +272,9 @@ UNIT_TEST(a_zombie_speaks_to_its_own_policy)
 }
 
 /* Goal: FW5: on rescale pieces are dealt out one by one; without rescale each subtask has its own. */
-UNIT_TEST(pieces_are_dealt_out_one_by_one)
+static void pieces_are_dealt_out_one_by_one(void **state)
 {
+    (void)state;
     const uint32_t to[] = {1, 2, 3};
     const uint32_t expected[][3] = {{6, 0, 0}, {3, 3, 0}, {2, 2, 2}};
     for (uint32_t i = 0; i < ARRAY_COUNT(to); i++) {
@@ -284,8 +296,9 @@ UNIT_TEST(pieces_are_dealt_out_one_by_one)
 }
 
 /* Goal: a restore without rescale gives each subtask what it had stored. */
-UNIT_TEST(pieces_go_back_to_their_subtask_when_nothing_is_rescaled)
+static void pieces_go_back_to_their_subtask_when_nothing_is_rescaled(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_STATEFUL, 40, 4);
     toy.config.job.subtasks = 2;
     toy.config.job.downtime[DOWNTIME_SHORT] = MS(1);
@@ -301,8 +314,9 @@ UNIT_TEST(pieces_go_back_to_their_subtask_when_nothing_is_rescaled)
 }
 
 /* Goal: where pieces are united, each subtask gets all of them (EO34), rescaled or not. */
-UNIT_TEST(united_pieces_go_to_all_subtasks)
+static void united_pieces_go_to_all_subtasks(void **state)
 {
+    (void)state;
     for (uint32_t rescaled = 0; rescaled < 2; rescaled++) {
         toy_init(&toy, TOY_STATEFUL, 40, 4);
         toy.config.job.subtasks = 2;
@@ -319,8 +333,9 @@ UNIT_TEST(united_pieces_go_to_all_subtasks)
     }
 }
 
-UNIT_TEST(restarts_stop_at_their_limit)
+static void restarts_stop_at_their_limit(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 30, 1);
     toy.config.job.restart_attempts = 3;
     toy.behaviour.opens_fail = 100;
@@ -332,8 +347,9 @@ UNIT_TEST(restarts_stop_at_their_limit)
     assert_int_equal(journal_at(toy_journal(&toy), failed)->a, SINK_REASON_CONFIG);
 }
 
-UNIT_TEST(a_job_without_restarts_fails_at_once)
+static void a_job_without_restarts_fails_at_once(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 30, 1);
     toy.config.job.restart = JOB_RESTART_NONE;
     toy.behaviour.opens_fail = 1;
@@ -342,8 +358,9 @@ UNIT_TEST(a_job_without_restarts_fails_at_once)
     assert_int_equal(toy_count(&toy, ENTRY(.kind = HOST_JOB_STARTED)), 1);
 }
 
-UNIT_TEST(exponential_delays_double_up_to_their_limit)
+static void exponential_delays_double_up_to_their_limit(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 30, 1);
     toy.config.job.restart = JOB_RESTART_EXPONENTIAL;
     toy.config.job.restart_delay = MS(100);
@@ -360,8 +377,9 @@ UNIT_TEST(exponential_delays_double_up_to_their_limit)
 
 /* Goal: after an older restore the job goes on from there: a crash before the next completed
  * checkpoint does not bring back the branch that was given up. */
-UNIT_TEST(an_older_restore_gives_up_the_newer_branch)
+static void an_older_restore_gives_up_the_newer_branch(void **state)
 {
+    (void)state;
     toy_init(&toy, TOY_EAGER, 60, 1);
     toy.config.job.older_restores = true;
     toy.config.job.checkpoint_retained = 3;
@@ -382,8 +400,9 @@ UNIT_TEST(an_older_restore_gives_up_the_newer_branch)
 }
 
 /* Goal: memory does not run away over many lives. */
-UNIT_TEST(a_thousand_restarts_fit_into_a_run)
+static void a_thousand_restarts_fit_into_a_run(void **state)
 {
+    (void)state;
     for (uint32_t sink = TOY_STATEFUL; sink <= TOY_STAGED; sink++) {
         uint32_t bytes[2];
         for (uint32_t i = 0; i < 2; i++) {
@@ -403,3 +422,24 @@ UNIT_TEST(a_thousand_restarts_fit_into_a_run)
         assert_true(bytes[1] - bytes[0] < 500 * 3000);
     }
 }
+
+TEST_MAIN(job,
+          TEST(a_crash_after_any_event_loses_nothing),
+          TEST(a_coordinator_dies_between_completion_and_notice),
+          TEST(the_other_subtasks_are_closed_once_the_crash_is_noticed),
+          TEST(downtime_lasts_as_long_as_its_class),
+          TEST(heal_ends_a_downtime),
+          TEST(a_pause_ends_with_its_process),
+          TEST(a_zombie_keeps_sending_and_then_ends),
+          TEST(a_zombie_is_not_given_its_commit_again),
+          TEST(a_zombie_writes_each_record_once),
+          TEST(late_requests_of_a_zombie_land),
+          TEST(a_zombie_speaks_to_its_own_policy),
+          TEST(pieces_are_dealt_out_one_by_one),
+          TEST(pieces_go_back_to_their_subtask_when_nothing_is_rescaled),
+          TEST(united_pieces_go_to_all_subtasks),
+          TEST(restarts_stop_at_their_limit),
+          TEST(a_job_without_restarts_fails_at_once),
+          TEST(exponential_delays_double_up_to_their_limit),
+          TEST(an_older_restore_gives_up_the_newer_branch),
+          TEST(a_thousand_restarts_fit_into_a_run))

@@ -49,45 +49,51 @@ static enum fault_kind kind_of_lost_put(void)
     return (enum fault_kind)toy_fate_site.outcomes[LOST_PUT].kind;
 }
 
-UNIT_TEST(a_fault_without_a_checkpoint_meets_a_running_half_and_engine)
+static void a_fault_without_a_checkpoint_meets_a_running_half_and_engine(void **state)
 {
+    (void)state;
     prepare(TOY_EAGER);
     pin(&toy_fate_site, LOST_PUT, HOST_RECORD);
     require_moment((struct moment){kind_of_lost_put(), SINK_PHASE_RUNNING, ENGINE_PHASE_RUNNING});
 }
 
-UNIT_TEST(a_crash_behind_a_trigger_meets_the_checkpoint)
+static void a_crash_behind_a_trigger_meets_the_checkpoint(void **state)
 {
+    (void)state;
     prepare(TOY_EAGER);
     pin(toy_site(ENGINE_SITE_CRASH), CRASH_ALL, HOST_CHECKPOINT_TRIGGERED);
     require_moment((struct moment){FAULT_CRASH, SINK_PHASE_RUNNING, ENGINE_PHASE_CHECKPOINT});
 }
 
-UNIT_TEST(a_slow_barrier_is_a_phase_of_the_half)
+static void a_slow_barrier_is_a_phase_of_the_half(void **state)
 {
+    (void)state;
     prepare(TOY_EAGER);
     toy.behaviour.barrier_for = MS(20);
     pin(toy_site(ENGINE_SITE_CRASH), CRASH_ALL, HOST_BARRIER);
     require_moment((struct moment){FAULT_CRASH, SINK_PHASE_AT_BARRIER, ENGINE_PHASE_CHECKPOINT});
 }
 
-UNIT_TEST(a_lost_put_of_a_commit_meets_a_committing_half)
+static void a_lost_put_of_a_commit_meets_a_committing_half(void **state)
 {
+    (void)state;
     prepare(TOY_STAGED);
     pin(&toy_fate_site, LOST_PUT, HOST_COMMIT);
     require_moment(
         (struct moment){kind_of_lost_put(), SINK_PHASE_COMMITTING, ENGINE_PHASE_RUNNING});
 }
 
-UNIT_TEST(a_lost_notice_falls_between_completion_and_notice)
+static void a_lost_notice_falls_between_completion_and_notice(void **state)
 {
+    (void)state;
     prepare(TOY_STAGED);
     pin(toy_site(ENGINE_SITE_NOTICE), NOTICE_LOST, HOST_CHECKPOINT_COMPLETED);
     require_moment((struct moment){FAULT_NOTICE_LOST, SINK_PHASE_RUNNING, ENGINE_PHASE_COMPLETED});
 }
 
-UNIT_TEST(a_crash_before_all_is_open_meets_the_restore)
+static void a_crash_before_all_is_open_meets_the_restore(void **state)
 {
+    (void)state;
     prepare(TOY_EAGER);
     toy.config.job.subtasks = 2;
     toy.behaviour.open_for = MS(20);
@@ -97,3 +103,11 @@ UNIT_TEST(a_crash_before_all_is_open_meets_the_restore)
     const uint32_t opening = moment_bit(SINK_PHASE_OPENING, ENGINE_PHASE_RESTORING);
     assert_int_equal(moments, UINT64_C(1) << opening);
 }
+
+TEST_MAIN(moment,
+          TEST(a_fault_without_a_checkpoint_meets_a_running_half_and_engine),
+          TEST(a_crash_behind_a_trigger_meets_the_checkpoint),
+          TEST(a_slow_barrier_is_a_phase_of_the_half),
+          TEST(a_lost_put_of_a_commit_meets_a_committing_half),
+          TEST(a_lost_notice_falls_between_completion_and_notice),
+          TEST(a_crash_before_all_is_open_meets_the_restore))

@@ -84,8 +84,9 @@ static void expect_clean(void)
 
 /* Goal: the failed region starts again, from the latest completed checkpoint, and nobody else does.
  * Method: every subtask dies once, with each kind of sink. */
-UNIT_TEST(only_the_failed_region_restarts)
+static void only_the_failed_region_restarts(void **state)
 {
+    (void)state;
     uint32_t seen = 0;
     for (uint32_t nth = 0; nth < 36; nth++) {
         init((enum toy_sink)(nth % 3));
@@ -131,8 +132,9 @@ UNIT_TEST(only_the_failed_region_restarts)
 
 /* Goal: checkpoints under way end with the region, the living hear of it, and the next one is taken
  * when it runs again. */
-UNIT_TEST(checkpoints_under_way_are_aborted_for_all)
+static void checkpoints_under_way_are_aborted_for_all(void **state)
 {
+    (void)state;
     init(TOY_STAGED);
     toy.behaviour.barrier_for = MS(20);
     pin_crash(CRASH_SUBTASK_REQUEST, HOST_CHECKPOINT_TRIGGERED, 2);
@@ -153,8 +155,9 @@ UNIT_TEST(checkpoints_under_way_are_aborted_for_all)
 }
 
 /* Goal: of the restored checkpoint a region takes its own collection and pieces. */
-UNIT_TEST(a_region_restores_its_own_part_alone)
+static void a_region_restores_its_own_part_alone(void **state)
 {
+    (void)state;
     uint32_t restored_count = 0;
     for (uint32_t nth = 0; nth < 30; nth++) {
         init(nth % 2 == 0 ? TOY_STAGED : TOY_STATEFUL);
@@ -201,8 +204,9 @@ static void allow_all(void)
 
 /* Goal: whatever dies whenever, nothing is lost, and what comes twice was of a lost attempt. Method:
  * all faults by seed, over sinks, threads and barriers; a staged sink restages nothing that lives. */
-UNIT_TEST(faults_at_any_place_lose_and_double_nothing)
+static void faults_at_any_place_lose_and_double_nothing(void **state)
 {
+    (void)state;
     uint32_t regions = 0;
     uint32_t jobs = 0;
     for (uint64_t seed = 0; seed < 400; seed++) {
@@ -227,8 +231,9 @@ UNIT_TEST(faults_at_any_place_lose_and_double_nothing)
 }
 
 /* Goal: two regions may be down at a time, and each comes back by itself. */
-UNIT_TEST(regions_fail_independently)
+static void regions_fail_independently(void **state)
 {
+    (void)state;
     uint32_t together = 0;
     for (uint32_t nth = 1; nth < 40; nth++) {
         init(TOY_STAGED);
@@ -256,8 +261,9 @@ UNIT_TEST(regions_fail_independently)
 
 /* Goal: a crash of all processes while a region is down starts the whole job, and the region no
  * second time. */
-UNIT_TEST(the_whole_job_goes_before_its_regions)
+static void the_whole_job_goes_before_its_regions(void **state)
 {
+    (void)state;
     for (uint32_t closing = 0; closing < 2; closing++) {
         init(TOY_STAGED);
         toy.behaviour.close_unanswered = closing == 1;
@@ -275,8 +281,9 @@ UNIT_TEST(the_whole_job_goes_before_its_regions)
 }
 
 /* Goal: a half that fails restarts its region as long as a restart is left, and then fails the job. */
-UNIT_TEST(a_failure_without_a_restart_left_stops_the_job)
+static void a_failure_without_a_restart_left_stops_the_job(void **state)
 {
+    (void)state;
     for (uint32_t attempts = 0; attempts < 3; attempts++) {
         init(TOY_STAGED);
         toy.config.job.restart_attempts = attempts;
@@ -293,8 +300,9 @@ UNIT_TEST(a_failure_without_a_restart_left_stops_the_job)
 }
 
 /* Goal: a subtask that has lost contact goes on beside its replacement, in its own attempt, and ends. */
-UNIT_TEST(a_lost_subtask_outlives_its_region)
+static void a_lost_subtask_outlives_its_region(void **state)
 {
+    (void)state;
     init(TOY_STAGED);
     toy.config.job.zombies = true;
     toy.behaviour.commit_for = MS(30);
@@ -316,8 +324,9 @@ UNIT_TEST(a_lost_subtask_outlives_its_region)
 }
 
 /* Goal: a notice that was on its way to a lost attempt reaches nobody; those of the others arrive. */
-UNIT_TEST(a_late_notice_does_not_reach_the_next_attempt)
+static void a_late_notice_does_not_reach_the_next_attempt(void **state)
 {
+    (void)state;
     init(TOY_STAGED);
     toy.config.job.restart_delay = MS(1); /* it runs again before the notice comes */
     for (uint32_t i = 0; i < REGIONS; i++) {
@@ -340,8 +349,9 @@ UNIT_TEST(a_late_notice_does_not_reach_the_next_attempt)
 
 /* Goal: a pause whose process died in it silences nobody: neither the next process nor, when its
  * heartbeats would have been missed, another region's. */
-UNIT_TEST(a_pause_ends_with_its_process)
+static void a_pause_ends_with_its_process(void **state)
 {
+    (void)state;
     const struct choice_site *pause = NULL;
     for (size_t i = 0; i < link_site_count; i++) {
         pause = strcmp(link_sites[i].name, "link.pause") == 0 ? &link_sites[i] : pause;
@@ -365,8 +375,9 @@ UNIT_TEST(a_pause_ends_with_its_process)
 }
 
 /* Goal: the same tape gives the same run. */
-UNIT_TEST(a_run_with_regions_replays)
+static void a_run_with_regions_replays(void **state)
 {
+    (void)state;
     for (uint64_t seed = 0; seed < 20; seed++) {
         uint64_t digests[2];
         for (uint32_t i = 0; i < 2; i++) {
@@ -378,3 +389,16 @@ UNIT_TEST(a_run_with_regions_replays)
         assert_true(digests[0] == digests[1]);
     }
 }
+
+TEST_MAIN(region,
+          TEST(only_the_failed_region_restarts),
+          TEST(checkpoints_under_way_are_aborted_for_all),
+          TEST(a_region_restores_its_own_part_alone),
+          TEST(faults_at_any_place_lose_and_double_nothing),
+          TEST(regions_fail_independently),
+          TEST(the_whole_job_goes_before_its_regions),
+          TEST(a_failure_without_a_restart_left_stops_the_job),
+          TEST(a_lost_subtask_outlives_its_region),
+          TEST(a_late_notice_does_not_reach_the_next_attempt),
+          TEST(a_pause_ends_with_its_process),
+          TEST(a_run_with_regions_replays))

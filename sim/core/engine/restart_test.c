@@ -62,8 +62,9 @@ static uint32_t count(enum journal_kind kind)
 }
 
 /* Goal: C13: committer state that no operator takes stops the restart, before anything is sent. */
-UNIT_TEST(a_downgrade_that_is_not_allowed_to_drop_state_fails)
+static void a_downgrade_that_is_not_allowed_to_drop_state_fails(void **state)
 {
+    (void)state;
     init(TOY_STAGED);
     toy_next_sink(&toy, TOY_EAGER);
     pin_restart(RESTORE_NEXT_SINK, 2);
@@ -77,8 +78,9 @@ UNIT_TEST(a_downgrade_that_is_not_allowed_to_drop_state_fails)
 
 /* Goal: CT-EO-12: with permission, the envelopes that the checkpoint held are lost, and nothing
  * else is; the loss is noted, and is no fault of whoever held them. */
-UNIT_TEST(an_allowed_downgrade_loses_what_was_pending)
+static void an_allowed_downgrade_loses_what_was_pending(void **state)
 {
+    (void)state;
     for (uint32_t i = 0; i < 4; i++) {
         init(i % 2 == 0 ? TOY_STAGED : TOY_STAGED_GLOBAL);
         toy.config.job.chained = i < 2;
@@ -106,8 +108,9 @@ UNIT_TEST(an_allowed_downgrade_loses_what_was_pending)
 
 /* Goal: who restarts a job without its state submits it anew; but a batch job that has lost its results runs
  * its parts again under its id. */
-UNIT_TEST(a_restart_without_state_is_another_job_unless_it_is_a_batch)
+static void a_restart_without_state_is_another_job_unless_it_is_a_batch(void **state)
 {
+    (void)state;
     for (uint32_t batch = 0; batch < 2; batch++) {
         init(TOY_STAGED);
         toy.config.job.facts.batch = batch == 1;
@@ -120,8 +123,9 @@ UNIT_TEST(a_restart_without_state_is_another_job_unless_it_is_a_batch)
 }
 
 /* Goal: C13: the staged sink restores empty and goes on; both are judged by what they are. */
-UNIT_TEST(an_upgrade_starts_empty_and_loses_nothing)
+static void an_upgrade_starts_empty_and_loses_nothing(void **state)
 {
+    (void)state;
     for (uint32_t nth = 0; nth < 40; nth++) {
         init(nth % 2 == 0 ? TOY_EAGER : TOY_STATEFUL);
         toy.behaviour.pieces = 2;
@@ -143,8 +147,9 @@ UNIT_TEST(an_upgrade_starts_empty_and_loses_nothing)
 }
 
 /* Goal: without state, a source that begins again loses nothing, whatever is left behind. */
-UNIT_TEST(a_restart_without_state_begins_again)
+static void a_restart_without_state_begins_again(void **state)
 {
+    (void)state;
     init(TOY_STAGED);
     toy.config.job.stateless_restores = JOB_STATELESS_BEGINNING;
     pin_restart(RESTORE_WITHOUT_STATE, 3);
@@ -163,8 +168,9 @@ UNIT_TEST(a_restart_without_state_begins_again)
 
 /* Goal: E2E-3: a source at its own position loses what was pending; a crash right afterwards does
  * not bring the state back. */
-UNIT_TEST(a_restart_at_the_own_position_loses_what_was_pending)
+static void a_restart_at_the_own_position_loses_what_was_pending(void **state)
 {
+    (void)state;
     for (uint32_t again = 0; again < 2; again++) {
         init(TOY_STAGED);
         toy.config.job.stateless_restores = JOB_STATELESS_OWN_POSITION;
@@ -206,8 +212,9 @@ UNIT_TEST(a_restart_at_the_own_position_loses_what_was_pending)
 }
 
 /* Goal: the source's commit may be lost with its notice: it reads again then. */
-UNIT_TEST(a_lost_notice_loses_the_own_position)
+static void a_lost_notice_loses_the_own_position(void **state)
 {
+    (void)state;
     init(TOY_STAGED);
     toy.config.job.stateless_restores = JOB_STATELESS_OWN_POSITION;
     toy_pin(&toy,
@@ -227,8 +234,9 @@ UNIT_TEST(a_lost_notice_loses_the_own_position)
 
 /* Goal: TX-SRC-2: what is acknowledged before the checkpoint completes is gone after a crash; what
  * is acknowledged at the notice never is needed again. Method: a crash at every place. */
-UNIT_TEST(a_source_may_discard_at_the_notice_and_not_before)
+static void a_source_may_discard_at_the_notice_and_not_before(void **state)
 {
+    (void)state;
     uint32_t lost = 0;
     for (uint32_t nth = 0; nth < 80; nth++) {
         for (uint32_t keeps = JOB_SOURCE_KEEPS_UNTIL_NOTICE;
@@ -259,8 +267,9 @@ UNIT_TEST(a_source_may_discard_at_the_notice_and_not_before)
 }
 
 /* Goal: TX-SRC-1 and TX-SRC-3: what is read again must be younger than the source's retention. */
-UNIT_TEST(retention_must_exceed_the_recovery)
+static void retention_must_exceed_the_recovery(void **state)
 {
+    (void)state;
     for (uint32_t i = 0; i < 2; i++) {
         init(TOY_EAGER);
         toy.config.job.source_retention = i == 0 ? MINUTES(5) : MINUTES(7);
@@ -281,8 +290,9 @@ UNIT_TEST(retention_must_exceed_the_recovery)
 
 /* Goal: EA-1: without checkpoints a source goes on where it has got to, and what waited in a task
  * dies with it; with them the same source reads it again. Method: a crash at every place. */
-UNIT_TEST(a_source_that_commits_as_it_emits_loses_what_was_buffered)
+static void a_source_that_commits_as_it_emits_loses_what_was_buffered(void **state)
 {
+    (void)state;
     uint32_t lost = 0;
     for (uint32_t nth = 0; nth < 60; nth++) {
         const bool checkpointing = nth % 3 == 0;
@@ -311,8 +321,9 @@ UNIT_TEST(a_source_that_commits_as_it_emits_loses_what_was_buffered)
 
 /* Goal: E2E-2: what a restored position covers comes again when the source has it at later ones, and
  * nothing is lost; nothing comes again where nothing is restored. */
-UNIT_TEST(a_source_that_renumbers_delivers_covered_records_again)
+static void a_source_that_renumbers_delivers_covered_records_again(void **state)
 {
+    (void)state;
     for (uint32_t how = 0; how < 3; how++) {
         init(TOY_STAGED);
         toy.config.job.source_renumbers = true;
@@ -334,3 +345,16 @@ UNIT_TEST(a_source_that_renumbers_delivers_covered_records_again)
         }
     }
 }
+
+TEST_MAIN(restart,
+          TEST(a_downgrade_that_is_not_allowed_to_drop_state_fails),
+          TEST(an_allowed_downgrade_loses_what_was_pending),
+          TEST(a_restart_without_state_is_another_job_unless_it_is_a_batch),
+          TEST(an_upgrade_starts_empty_and_loses_nothing),
+          TEST(a_restart_without_state_begins_again),
+          TEST(a_restart_at_the_own_position_loses_what_was_pending),
+          TEST(a_lost_notice_loses_the_own_position),
+          TEST(a_source_may_discard_at_the_notice_and_not_before),
+          TEST(retention_must_exceed_the_recovery),
+          TEST(a_source_that_commits_as_it_emits_loses_what_was_buffered),
+          TEST(a_source_that_renumbers_delivers_covered_records_again))

@@ -62,8 +62,9 @@ static const struct stored_checkpoint *the_savepoint(enum store_kind kind)
 
 /* Goal: C8: a savepoint completes and nobody hears of it; its batch is committed with the next
  * notified checkpoint. Method: chained or not, wherever it may be planned. */
-UNIT_TEST(the_batch_of_a_savepoint_waits_for_the_next_notice)
+static void the_batch_of_a_savepoint_waits_for_the_next_notice(void **state)
 {
+    (void)state;
     for (uint32_t i = 0; i < 8; i++) {
         init(i % 2 == 0 ? TOY_STAGED : TOY_STAGED_GLOBAL,
              (struct job_savepoint){.at = (uint8_t)(JOB_SAVEPOINT_FIRST + i / 2 % 3)});
@@ -85,8 +86,9 @@ UNIT_TEST(the_batch_of_a_savepoint_waits_for_the_next_notice)
 }
 
 /* Goal: no restart restores an ordinary savepoint. Method: all die behind it. */
-UNIT_TEST(a_crash_behind_a_savepoint_restores_the_checkpoint_before)
+static void a_crash_behind_a_savepoint_restores_the_checkpoint_before(void **state)
 {
+    (void)state;
     init(TOY_STAGED, (struct job_savepoint){.at = JOB_SAVEPOINT_FIRST});
     toy_pin(&toy,
             (struct toy_pin){.site = toy_site(ENGINE_SITE_CRASH),
@@ -101,8 +103,9 @@ UNIT_TEST(a_crash_behind_a_savepoint_restores_the_checkpoint_before)
 }
 
 /* Goal: a savepoint is a choice, and none is taken unless it is drawn. */
-UNIT_TEST(a_drawn_savepoint_is_taken_where_the_tape_says)
+static void a_drawn_savepoint_is_taken_where_the_tape_says(void **state)
 {
+    (void)state;
     for (uint32_t nth = 0; nth < 3; nth++) {
         init(TOY_STAGED, (struct job_savepoint){.at = JOB_SAVEPOINT_DRAWN});
         toy_pin(&toy,
@@ -120,8 +123,9 @@ UNIT_TEST(a_drawn_savepoint_is_taken_where_the_tape_says)
 
 /* Goal: a stop-with-savepoint commits what it holds, ends, and goes on from there after its
  * downtime: nothing is lost, and nothing handed over again. */
-UNIT_TEST(a_stop_commits_ends_and_is_resumed)
+static void a_stop_commits_ends_and_is_resumed(void **state)
 {
+    (void)state;
     const enum toy_sink sinks[] = {TOY_EAGER, TOY_STAGED, TOY_STAGED_GLOBAL};
     for (uint32_t i = 0; i < 18; i++) {
         init(sinks[i % 3],
@@ -157,8 +161,9 @@ UNIT_TEST(a_stop_commits_ends_and_is_resumed)
 
 /* Goal: a job that an operator resumes runs under another id, and one that restarts by itself under its own.
  * Method: each form of a stop, and a crash. */
-UNIT_TEST(a_resumed_job_has_another_id)
+static void a_resumed_job_has_another_id(void **state)
 {
+    (void)state;
     for (uint8_t failure = JOB_SAVEPOINT_FINISHES; failure <= JOB_SAVEPOINT_MANUAL_CHECKPOINT;
          failure++) {
         init(TOY_STAGED,
@@ -182,8 +187,9 @@ UNIT_TEST(a_resumed_job_has_another_id)
 
 /* Goal: the savepoint lists what its own stop committed as pending, so that a resume commits it
  * again (4.8 of the sink protocols). */
-UNIT_TEST(a_resume_commits_again_what_the_stop_committed)
+static void a_resume_commits_again_what_the_stop_committed(void **state)
 {
+    (void)state;
     init(TOY_STAGED, (struct job_savepoint){.at = JOB_SAVEPOINT_FIRST, .kind = JOB_SAVEPOINT_STOP});
     run_to_the_end();
     const uint32_t number = the_savepoint(STORE_STOP)->number;
@@ -199,8 +205,9 @@ UNIT_TEST(a_resume_commits_again_what_the_stop_committed)
 
 /* Goal: both forms of 15.5: by itself or by hand, the job goes on from the checkpoint before, and
  * what the stop committed is staged again; an operator who takes the savepoint avoids that. */
-UNIT_TEST(a_failed_stop_goes_on_from_what_its_form_says)
+static void a_failed_stop_goes_on_from_what_its_form_says(void **state)
 {
+    (void)state;
     for (uint32_t pick = PICK_STOP_FAILS_AUTOMATIC; pick <= PICK_STOP_FAILS_MANUAL_CHECKPOINT;
          pick++) {
         for (uint32_t planned = 0; planned < 2; planned++) {
@@ -236,8 +243,9 @@ UNIT_TEST(a_failed_stop_goes_on_from_what_its_form_says)
 }
 
 /* Goal: a crash before the resumed job completes a checkpoint brings the savepoint back. */
-UNIT_TEST(a_crash_after_the_resume_restores_the_savepoint_again)
+static void a_crash_after_the_resume_restores_the_savepoint_again(void **state)
 {
+    (void)state;
     init(TOY_STAGED, (struct job_savepoint){.at = JOB_SAVEPOINT_FIRST, .kind = JOB_SAVEPOINT_STOP});
     toy_pin(&toy,
             (struct toy_pin){.site = toy_site(ENGINE_SITE_CRASH),
@@ -255,8 +263,9 @@ UNIT_TEST(a_crash_after_the_resume_restores_the_savepoint_again)
 }
 
 /* Goal: a stop whose savepoint cannot complete fails the job, and it goes on. */
-UNIT_TEST(an_aborted_stop_restarts_the_job)
+static void an_aborted_stop_restarts_the_job(void **state)
 {
+    (void)state;
     init(TOY_STAGED, (struct job_savepoint){.at = JOB_SAVEPOINT_FIRST, .kind = JOB_SAVEPOINT_STOP});
     toy_pin(&toy, (struct toy_pin){.site = toy_site(ENGINE_SITE_CHECKPOINT), .value = 1, .nth = 1});
     run_to_the_end();
@@ -267,8 +276,9 @@ UNIT_TEST(an_aborted_stop_restarts_the_job)
 }
 
 /* Goal: a crash at any place around a stop loses nothing. */
-UNIT_TEST(a_crash_anywhere_around_a_stop_loses_nothing)
+static void a_crash_anywhere_around_a_stop_loses_nothing(void **state)
 {
+    (void)state;
     for (uint32_t nth = 0; nth < 120; nth++) {
         init(TOY_STAGED,
              (struct job_savepoint){.at = JOB_SAVEPOINT_MIDDLE, .kind = JOB_SAVEPOINT_STOP});
@@ -282,3 +292,15 @@ UNIT_TEST(a_crash_anywhere_around_a_stop_loses_nothing)
         assert_true(toy_effects_most(&toy) <= 3);
     }
 }
+
+TEST_MAIN(savepoint,
+          TEST(the_batch_of_a_savepoint_waits_for_the_next_notice),
+          TEST(a_crash_behind_a_savepoint_restores_the_checkpoint_before),
+          TEST(a_drawn_savepoint_is_taken_where_the_tape_says),
+          TEST(a_stop_commits_ends_and_is_resumed),
+          TEST(a_resumed_job_has_another_id),
+          TEST(a_resume_commits_again_what_the_stop_committed),
+          TEST(a_failed_stop_goes_on_from_what_its_form_says),
+          TEST(a_crash_after_the_resume_restores_the_savepoint_again),
+          TEST(an_aborted_stop_restarts_the_job),
+          TEST(a_crash_anywhere_around_a_stop_loses_nothing))

@@ -68,8 +68,9 @@ static void expect_equal(const struct journal_entry *a, const struct journal_ent
     assert_int_equal(a->b, b->b);
 }
 
-UNIT_TEST(entries_keep_every_field_over_many_chunks)
+static void entries_keep_every_field_over_many_chunks(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     const uint32_t count = JOURNAL_CHUNK * 40 + 7;
@@ -85,8 +86,9 @@ UNIT_TEST(entries_keep_every_field_over_many_chunks)
     expect_check_failure((void)journal_at(&kit.journal, count));
 }
 
-UNIT_TEST(entries_do_not_move)
+static void entries_do_not_move(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     struct journal_entry entry = numbered(0);
@@ -99,8 +101,9 @@ UNIT_TEST(entries_do_not_move)
 }
 
 /* Both journals come to the arena's cap at the same entry. */
-UNIT_TEST(a_journal_may_keep_the_last_entries_only)
+static void a_journal_may_keep_the_last_entries_only(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     static _Alignas(16) uint8_t other_memory[1 << 20];
@@ -133,8 +136,9 @@ static void hear(void *context, const struct journal_entry *entry, uint32_t posi
     kit->last_entry = entry;
 }
 
-UNIT_TEST(the_listener_hears_of_an_entry_that_is_in_place)
+static void the_listener_hears_of_an_entry_that_is_in_place(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     journal_listen(&kit.journal, &kit, hear);
@@ -148,8 +152,9 @@ UNIT_TEST(the_listener_hears_of_an_entry_that_is_in_place)
     expect_check_failure(journal_listen(&kit.journal, &kit, hear));
 }
 
-UNIT_TEST(an_entry_without_a_kind_is_a_check)
+static void an_entry_without_a_kind_is_a_check(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit);
     expect_check_failure((void)journal_append(&kit.journal, &(struct journal_entry){0}));
@@ -158,8 +163,9 @@ UNIT_TEST(an_entry_without_a_kind_is_a_check)
     assert_int_equal(kit.journal.count, 0);
 }
 
-UNIT_TEST(names_are_unique_and_say_their_family)
+static void names_are_unique_and_say_their_family(void **state)
 {
+    (void)state;
     for (uint32_t kind = HOST_JOB_STARTED; kind < JOURNAL_KIND_COUNT; kind++) {
         const char *name = journal_kind_name(kind);
         const char *family =
@@ -196,8 +202,9 @@ static void expect_words(struct journal_entry entry, const char *expected)
     assert_string_equal(text, expected);
 }
 
-UNIT_TEST(entries_read_as_sentences)
+static void entries_read_as_sentences(void **state)
 {
+    (void)state;
     expect_words(
         (struct journal_entry){
             .time = MS(1), .kind = HOST_ACCEPTED, .lane = lane_make(LANE_WRITER, 0), .record = 3},
@@ -234,8 +241,9 @@ UNIT_TEST(entries_read_as_sentences)
         "0.000000000 s  writer0: stages no committable for no checkpoint");
 }
 
-UNIT_TEST(every_kind_has_words_and_fits_a_line)
+static void every_kind_has_words_and_fits_a_line(void **state)
 {
+    (void)state;
     for (uint32_t kind = 1; kind < JOURNAL_KIND_COUNT; kind++) {
         const uint32_t codes = kind == WORLD_CONFIGURED ? CONFIGURED_COUNT : 5;
         for (uint32_t code = 0; code < codes; code++) {
@@ -273,8 +281,9 @@ static struct bytes name_method(void *context, uint16_t service, uint8_t method)
     return BYTES_LITERAL("CreateTask");
 }
 
-UNIT_TEST(names_take_the_place_of_numbers)
+static void names_take_the_place_of_numbers(void **state)
 {
+    (void)state;
     char context[] = "tasks/a";
     const struct journal_names names = {context, name_resource, name_method};
     char text[256] = {0};
@@ -296,3 +305,14 @@ UNIT_TEST(names_take_the_place_of_numbers)
     assert_string_equal(
         text, "0.000000000 s  writer0: sends request 5: CreateTask, deadline at 20.000000000 s");
 }
+
+TEST_MAIN(journal,
+          TEST(entries_keep_every_field_over_many_chunks),
+          TEST(entries_do_not_move),
+          TEST(a_journal_may_keep_the_last_entries_only),
+          TEST(the_listener_hears_of_an_entry_that_is_in_place),
+          TEST(an_entry_without_a_kind_is_a_check),
+          TEST(names_are_unique_and_say_their_family),
+          TEST(entries_read_as_sentences),
+          TEST(every_kind_has_words_and_fits_a_line),
+          TEST(names_take_the_place_of_numbers))

@@ -49,8 +49,9 @@ static struct stored_checkpoint *complete(struct store *store, const uint64_t *p
 }
 
 /* Goal: numbers are 1, 2, 3 and every version stays readable; more than one growth of the table. */
-UNIT_TEST(numbers_are_given_in_order_and_all_versions_stay)
+static void numbers_are_given_in_order_and_all_versions_stay(void **state)
 {
+    (void)state;
     struct fixture fixture;
     prepare(&fixture, 1);
     for (uint32_t number = 1; number <= 100; number++) {
@@ -66,8 +67,9 @@ UNIT_TEST(numbers_are_given_in_order_and_all_versions_stay)
 }
 
 /* Goal: coverage is per split, and all or nothing at the ends. */
-UNIT_TEST(a_checkpoint_covers_what_lies_below_its_positions)
+static void a_checkpoint_covers_what_lies_below_its_positions(void **state)
 {
+    (void)state;
     struct fixture fixture;
     prepare(&fixture, 3);
     complete(&fixture.store, positions_none, 1);
@@ -84,8 +86,9 @@ UNIT_TEST(a_checkpoint_covers_what_lies_below_its_positions)
     assert_false(store_covers(&fixture.store, 2, 5));
 }
 
-UNIT_TEST(a_pending_checkpoint_without_positions_covers_nothing)
+static void a_pending_checkpoint_without_positions_covers_nothing(void **state)
 {
+    (void)state;
     struct fixture fixture;
     prepare(&fixture, 1);
     store_begin(&fixture.store, 1);
@@ -93,8 +96,9 @@ UNIT_TEST(a_pending_checkpoint_without_positions_covers_nothing)
 }
 
 /* Goal: exactly the newest completed ones are retained, aborted ones do not count. */
-UNIT_TEST(the_newest_completed_are_retained)
+static void the_newest_completed_are_retained(void **state)
 {
+    (void)state;
     struct fixture fixture;
     prepare(&fixture, 2);
     complete(&fixture.store, positions_none, 10);
@@ -116,8 +120,9 @@ UNIT_TEST(the_newest_completed_are_retained)
     assert_true(latest->retained);
 }
 
-UNIT_TEST(no_limit_of_retained_means_one)
+static void no_limit_of_retained_means_one(void **state)
 {
+    (void)state;
     struct fixture fixture;
     prepare(&fixture, 0);
     complete(&fixture.store, positions_none, 1);
@@ -126,8 +131,9 @@ UNIT_TEST(no_limit_of_retained_means_one)
     assert_true(store_get(&fixture.store, 2)->retained);
 }
 
-UNIT_TEST(an_aborted_checkpoint_keeps_its_content_and_is_no_latest)
+static void an_aborted_checkpoint_keeps_its_content_and_is_no_latest(void **state)
 {
+    (void)state;
     struct fixture fixture;
     prepare(&fixture, 1);
     struct stored_checkpoint *checkpoint = store_begin(&fixture.store, 7);
@@ -139,8 +145,9 @@ UNIT_TEST(an_aborted_checkpoint_keeps_its_content_and_is_no_latest)
 }
 
 /* Goal: an end state is final, and completions go in the order of numbers. */
-UNIT_TEST(broken_life_cycles_are_checks)
+static void broken_life_cycles_are_checks(void **state)
 {
+    (void)state;
     struct fixture fixture;
     prepare(&fixture, 1);
     struct stored_checkpoint *subsumed = store_begin(&fixture.store, 1);
@@ -153,8 +160,9 @@ UNIT_TEST(broken_life_cycles_are_checks)
     expect_check_failure(store_abort(&fixture.store, subsumed));
 }
 
-UNIT_TEST(positions_are_checked_at_completion)
+static void positions_are_checked_at_completion(void **state)
 {
+    (void)state;
     struct fixture fixture;
     prepare(&fixture, 1);
     struct stored_checkpoint *checkpoint = store_begin(&fixture.store, 1);
@@ -165,8 +173,9 @@ UNIT_TEST(positions_are_checked_at_completion)
     store_complete(&fixture.store, checkpoint, 1);
 }
 
-UNIT_TEST(numbers_and_records_out_of_range_are_checks)
+static void numbers_and_records_out_of_range_are_checks(void **state)
 {
+    (void)state;
     struct fixture fixture;
     prepare(&fixture, 1);
     complete(&fixture.store, positions_all, 1);
@@ -175,3 +184,14 @@ UNIT_TEST(numbers_and_records_out_of_range_are_checks)
     expect_check_failure(store_covers(&fixture.store, 1, 0));
     expect_check_failure(store_covers(&fixture.store, 1, 6));
 }
+
+TEST_MAIN(store,
+          TEST(numbers_are_given_in_order_and_all_versions_stay),
+          TEST(a_checkpoint_covers_what_lies_below_its_positions),
+          TEST(a_pending_checkpoint_without_positions_covers_nothing),
+          TEST(the_newest_completed_are_retained),
+          TEST(no_limit_of_retained_means_one),
+          TEST(an_aborted_checkpoint_keeps_its_content_and_is_no_latest),
+          TEST(broken_life_cycles_are_checks),
+          TEST(positions_are_checked_at_completion),
+          TEST(numbers_and_records_out_of_range_are_checks))

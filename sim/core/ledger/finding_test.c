@@ -34,25 +34,33 @@ static void assert_renders(const struct finding *finding, const char *expected)
     assert_bytes_equal(byte_writer_view(&writer), bytes_of_text(expected));
 }
 
-UNIT_TEST(names_replace_exactly_their_mentions)
+static void names_replace_exactly_their_mentions(void **state)
 {
     const struct finding finding = finding_of("{other} passed {record} in {resource}, %d times", 2);
+    (void)state;
     assert_string_equal(finding.message,
                         "out of order: record 12 passed record 1 in resource 3, 2 times");
     assert_renders(&finding, "out of order: key-12 passed key-1 in resource 3, 2 times");
 }
 
-UNIT_TEST(a_user_s_text_stays_text)
+static void a_user_s_text_stays_text(void **state)
 {
     const struct finding finding = finding_of("{record} holds %s", "{other} record 1");
+    (void)state;
     assert_renders(&finding, "out of order: key-1 holds {other} record 1");
 }
 
-UNIT_TEST(a_mention_at_the_end_of_the_space_is_cut_safely)
+static void a_mention_at_the_end_of_the_space_is_cut_safely(void **state)
 {
+    (void)state;
     for (int width = ORACLE_MESSAGE_SIZE - 40; width < ORACLE_MESSAGE_SIZE + 10; width++) {
         const struct finding finding = finding_of("%*s{resource}{resource}", width, "");
         assert_true(strlen(finding.message) < ORACLE_MESSAGE_SIZE);
         assert_renders(&finding, finding.message);
     }
 }
+
+TEST_MAIN(finding,
+          TEST(names_replace_exactly_their_mentions),
+          TEST(a_user_s_text_stays_text),
+          TEST(a_mention_at_the_end_of_the_space_is_cut_safely))

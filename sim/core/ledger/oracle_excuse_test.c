@@ -28,8 +28,9 @@ static void create_again(struct kit *kit, uint32_t resource)
     kit_deliver(kit, 1, 0, resource);
 }
 
-UNIT_TEST(downtime_beyond_the_window_excuses_a_second_creation)
+static void downtime_beyond_the_window_excuses_a_second_creation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(10));
@@ -37,8 +38,9 @@ UNIT_TEST(downtime_beyond_the_window_excuses_a_second_creation)
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_INCONCLUSIVE);
 }
 
-UNIT_TEST(no_excuse_is_granted_by_default)
+static void no_excuse_is_granted_by_default(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit.facts.excuses = 0;
@@ -48,8 +50,9 @@ UNIT_TEST(no_excuse_is_granted_by_default)
 }
 
 /* Goal: the window passed, but nobody kept the job down: it was the sink that waited. */
-UNIT_TEST(time_that_passes_without_a_fault_excuses_nothing)
+static void time_that_passes_without_a_fault_excuses_nothing(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_wait(&kit, SECONDS(20));
@@ -58,8 +61,9 @@ UNIT_TEST(time_that_passes_without_a_fault_excuses_nothing)
 }
 
 /* Goal: the words without the cause: the model says that protection lapsed. */
-UNIT_TEST(an_announced_expiry_excuses_nothing)
+static void an_announced_expiry_excuses_nothing(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_effect(&kit, WORLD_EXPIRED, 0, 11, 0);
@@ -69,8 +73,9 @@ UNIT_TEST(an_announced_expiry_excuses_nothing)
 }
 
 /* Goal: faults of other kinds are no downtime, however long they say they last. */
-UNIT_TEST(a_fault_that_keeps_nothing_down_excuses_nothing)
+static void a_fault_that_keeps_nothing_down_excuses_nothing(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_inject(&kit, FAULT_ANSWER_LOST, SECONDS(100));
@@ -80,8 +85,9 @@ UNIT_TEST(a_fault_that_keeps_nothing_down_excuses_nothing)
 }
 
 /* Goal: overlapping faults count once. */
-UNIT_TEST(two_faults_at_one_time_are_not_twice_the_downtime)
+static void two_faults_at_one_time_are_not_twice_the_downtime(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_inject(&kit, FAULT_PAUSE, SECONDS(6));
@@ -92,8 +98,9 @@ UNIT_TEST(two_faults_at_one_time_are_not_twice_the_downtime)
 }
 
 /* Goal: void after a fault-free bound: the checkpoint had time to complete before the crash. */
-UNIT_TEST(a_chance_before_the_downtime_voids_the_excuse)
+static void a_chance_before_the_downtime_voids_the_excuse(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_wait(&kit, SECONDS(5));
@@ -103,8 +110,9 @@ UNIT_TEST(a_chance_before_the_downtime_voids_the_excuse)
 }
 
 /* Goal: a released name does not explain another name (m-ct-02). */
-UNIT_TEST(another_name_is_not_excused)
+static void another_name_is_not_excused(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(10));
@@ -113,8 +121,9 @@ UNIT_TEST(another_name_is_not_excused)
 }
 
 /* Goal: a sink with a deadline of its own should not have sent (m-cs-04). */
-UNIT_TEST(a_sink_that_must_stop_gets_no_excuse)
+static void a_sink_that_must_stop_gets_no_excuse(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit.facts.staged = true;
@@ -124,8 +133,9 @@ UNIT_TEST(a_sink_that_must_stop_gets_no_excuse)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(without_a_fault_free_bound_nothing_is_excused)
+static void without_a_fault_free_bound_nothing_is_excused(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit.facts.fault_free_bound = 0;
@@ -135,8 +145,9 @@ UNIT_TEST(without_a_fault_free_bound_nothing_is_excused)
 }
 
 /* Goal: a heal ends the downtime, whatever length was drawn. */
-UNIT_TEST(downtime_ends_with_the_heal)
+static void downtime_ends_with_the_heal(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit_inject(&kit, FAULT_PAUSE, SECONDS(100));
@@ -168,23 +179,26 @@ static void run_late(struct kit *kit, enum fault_kind kind, nanos delay)
     kit_effect(kit, WORLD_CREATED, 1, 13, late);
 }
 
-UNIT_TEST(an_effect_beyond_the_bound_is_excused)
+static void an_effect_beyond_the_bound_is_excused(void **state)
 {
+    (void)state;
     struct kit kit;
     run_late(&kit, FAULT_APPLIED_LATER, SECONDS(8) + 1);
     assert_int_equal(kit_verdict(&kit), VERDICT_INCONCLUSIVE);
 }
 
-UNIT_TEST(an_effect_within_the_bound_is_not)
+static void an_effect_within_the_bound_is_not(void **state)
 {
+    (void)state;
     struct kit kit;
     run_late(&kit, FAULT_APPLIED_LATER, SECONDS(8));
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
 /* Goal: a delay that nothing was injected into is no cause. */
-UNIT_TEST(a_delay_of_another_cause_is_not_excused)
+static void a_delay_of_another_cause_is_not_excused(void **state)
 {
+    (void)state;
     struct kit kit;
     run_late(&kit, FAULT_ANSWER_LOST, SECONDS(9));
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
@@ -209,8 +223,9 @@ static void prepare_stop(struct kit *kit)
     (void)kit_checkpoint(kit, 1, (uint32_t[]){21, 0});
 }
 
-UNIT_TEST(downtime_beyond_the_window_excuses_an_expired_envelope)
+static void downtime_beyond_the_window_excuses_an_expired_envelope(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(10));
@@ -219,8 +234,9 @@ UNIT_TEST(downtime_beyond_the_window_excuses_an_expired_envelope)
 }
 
 /* Goal: the words without the cause: the sink says that it expired. */
-UNIT_TEST(declared_expiry_without_downtime_excuses_nothing)
+static void declared_expiry_without_downtime_excuses_nothing(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(9));
@@ -229,8 +245,9 @@ UNIT_TEST(declared_expiry_without_downtime_excuses_nothing)
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_chance_to_commit_voids_the_stop)
+static void a_chance_to_commit_voids_the_stop(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_wait(&kit, SECONDS(5));
@@ -239,8 +256,9 @@ UNIT_TEST(a_chance_to_commit_voids_the_stop)
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(an_undeclared_reason_excuses_nothing)
+static void an_undeclared_reason_excuses_nothing(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(10));
@@ -249,8 +267,9 @@ UNIT_TEST(an_undeclared_reason_excuses_nothing)
 }
 
 /* Goal: m-cs-08 cannot hide behind the downtime: the job is green. */
-UNIT_TEST(a_green_job_is_not_excused)
+static void a_green_job_is_not_excused(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(10));
@@ -259,8 +278,9 @@ UNIT_TEST(a_green_job_is_not_excused)
 }
 
 /* Goal: an envelope that was given up is lost, whatever stopped the job then. */
-UNIT_TEST(a_finalised_envelope_is_not_excused)
+static void a_finalised_envelope_is_not_excused(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(10));
@@ -271,8 +291,9 @@ UNIT_TEST(a_finalised_envelope_is_not_excused)
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(an_injected_fault_excuses_an_exhausted_budget)
+static void an_injected_fault_excuses_an_exhausted_budget(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_REFUSED, 0);
@@ -281,8 +302,9 @@ UNIT_TEST(an_injected_fault_excuses_an_exhausted_budget)
 }
 
 /* Goal: the words without the cause: a budget that ran out with no fault since the staging. */
-UNIT_TEST(an_exhausted_budget_without_a_fault_is_not_excused)
+static void an_exhausted_budget_without_a_fault_is_not_excused(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_wait(&kit, SECONDS(1));
@@ -290,8 +312,9 @@ UNIT_TEST(an_exhausted_budget_without_a_fault_is_not_excused)
 }
 
 /* Goal: an eager sink's covered record was acknowledged: no stop explains its absence. */
-UNIT_TEST(an_eager_record_is_not_excused)
+static void an_eager_record_is_not_excused(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_accept(&kit, 2, 2);
@@ -303,8 +326,9 @@ UNIT_TEST(an_eager_record_is_not_excused)
 }
 
 /* Goal: EXPIRED needs the downtime itself, not any fault. */
-UNIT_TEST(expiry_needs_the_whole_window_of_downtime)
+static void expiry_needs_the_whole_window_of_downtime(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_inject(&kit, FAULT_CRASH, SECONDS(9));
@@ -312,8 +336,9 @@ UNIT_TEST(expiry_needs_the_whole_window_of_downtime)
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(expiry_without_a_window_is_not_excused)
+static void expiry_without_a_window_is_not_excused(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit.facts.recovery_window = 0;
@@ -322,8 +347,9 @@ UNIT_TEST(expiry_without_a_window_is_not_excused)
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_stop_that_is_not_granted_is_not_excused)
+static void a_stop_that_is_not_granted_is_not_excused(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit.facts.excuses = ~(uint32_t)(EXCUSE_DECLARED_STOP | EXCUSE_FINAL_STOP);
@@ -333,8 +359,9 @@ UNIT_TEST(a_stop_that_is_not_granted_is_not_excused)
 }
 
 /* Goal: an envelope that no completed checkpoint holds is lost already. */
-UNIT_TEST(an_envelope_outside_the_checkpoint_is_not_excused)
+static void an_envelope_outside_the_checkpoint_is_not_excused(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_accept(&kit, 2, 2);
@@ -347,8 +374,9 @@ UNIT_TEST(an_envelope_outside_the_checkpoint_is_not_excused)
 }
 
 /* Goal: a fault that was over before the staging is no cause; one that reaches into it is. */
-UNIT_TEST(a_fault_before_the_staging_counts_if_it_lasts)
+static void a_fault_before_the_staging_counts_if_it_lasts(void **state)
 {
+    (void)state;
     struct kit kit;
     for (uint32_t lasts = 0; lasts < 2; lasts++) {
         prepare_stop(&kit);
@@ -367,8 +395,9 @@ UNIT_TEST(a_fault_before_the_staging_counts_if_it_lasts)
 }
 
 /* Goal: a fault at the moment of the failure, or after it, did not cause it. */
-UNIT_TEST(a_fault_at_the_failure_is_no_cause)
+static void a_fault_at_the_failure_is_no_cause(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stop(&kit);
     kit_wait(&kit, SECONDS(1));
@@ -377,8 +406,9 @@ UNIT_TEST(a_fault_at_the_failure_is_no_cause)
 }
 
 /* Goal: a staged sink that sends anyway has no deadline of its own that should have kept it. */
-UNIT_TEST(a_sink_that_sends_anyway_may_be_excused)
+static void a_sink_that_sends_anyway_may_be_excused(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_lapse(&kit);
     kit.facts.staged = true;
@@ -388,8 +418,9 @@ UNIT_TEST(a_sink_that_sends_anyway_may_be_excused)
 }
 
 /* Goal: without a bound nothing is late. */
-UNIT_TEST(without_a_late_bound_nothing_is_late)
+static void without_a_late_bound_nothing_is_late(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_effectively_once);
     kit.facts.fault_free_bound = SECONDS(5);
@@ -405,3 +436,36 @@ UNIT_TEST(without_a_late_bound_nothing_is_late)
     kit_effect(&kit, WORLD_CREATED, 1, 13, late);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_excuse,
+          TEST(downtime_beyond_the_window_excuses_a_second_creation),
+          TEST(no_excuse_is_granted_by_default),
+          TEST(time_that_passes_without_a_fault_excuses_nothing),
+          TEST(an_announced_expiry_excuses_nothing),
+          TEST(a_fault_that_keeps_nothing_down_excuses_nothing),
+          TEST(two_faults_at_one_time_are_not_twice_the_downtime),
+          TEST(a_chance_before_the_downtime_voids_the_excuse),
+          TEST(another_name_is_not_excused),
+          TEST(a_sink_that_must_stop_gets_no_excuse),
+          TEST(without_a_fault_free_bound_nothing_is_excused),
+          TEST(downtime_ends_with_the_heal),
+          TEST(an_effect_beyond_the_bound_is_excused),
+          TEST(an_effect_within_the_bound_is_not),
+          TEST(a_delay_of_another_cause_is_not_excused),
+          TEST(downtime_beyond_the_window_excuses_an_expired_envelope),
+          TEST(declared_expiry_without_downtime_excuses_nothing),
+          TEST(a_chance_to_commit_voids_the_stop),
+          TEST(an_undeclared_reason_excuses_nothing),
+          TEST(a_green_job_is_not_excused),
+          TEST(a_finalised_envelope_is_not_excused),
+          TEST(an_injected_fault_excuses_an_exhausted_budget),
+          TEST(an_exhausted_budget_without_a_fault_is_not_excused),
+          TEST(an_eager_record_is_not_excused),
+          TEST(expiry_needs_the_whole_window_of_downtime),
+          TEST(expiry_without_a_window_is_not_excused),
+          TEST(a_stop_that_is_not_granted_is_not_excused),
+          TEST(an_envelope_outside_the_checkpoint_is_not_excused),
+          TEST(a_fault_before_the_staging_counts_if_it_lasts),
+          TEST(a_fault_at_the_failure_is_no_cause),
+          TEST(a_sink_that_sends_anyway_may_be_excused),
+          TEST(without_a_late_bound_nothing_is_late))

@@ -14,8 +14,9 @@ static const struct ledger *start(struct kit *kit)
 }
 
 /* Goal: arrays and the table of identities grow without losing anything. */
-UNIT_TEST(many_identities_and_requests_are_kept)
+static void many_identities_and_requests_are_kept(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     for (uint32_t number = 1; number <= 1000; number++) {
@@ -35,8 +36,9 @@ UNIT_TEST(many_identities_and_requests_are_kept)
     assert_null(ledger_request(ledger, 5000));
 }
 
-UNIT_TEST(stagings_are_kept_for_ever)
+static void stagings_are_kept_for_ever(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     for (uint32_t life = 1; life <= 200; life++) {
@@ -56,8 +58,9 @@ UNIT_TEST(stagings_are_kept_for_ever)
 }
 
 /* Goal: two splits are covered and rolled back each by its own position. */
-UNIT_TEST(splits_are_covered_and_rolled_back_apart)
+static void splits_are_covered_and_rolled_back_apart(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_contract);
     const uint32_t starts[3] = {0, 4, KIT_RECORDS};
@@ -89,8 +92,9 @@ UNIT_TEST(splits_are_covered_and_rolled_back_apart)
 }
 
 /* Goal: after an older restore records are walked again, and counted once. */
-UNIT_TEST(a_second_timeline_is_walked_and_not_counted_again)
+static void a_second_timeline_is_walked_and_not_counted_again(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_accept(&kit, 1, 4);
@@ -109,8 +113,9 @@ UNIT_TEST(a_second_timeline_is_walked_and_not_counted_again)
 }
 
 /* Goal: equal payloads share counters; the end names as many missing as there are. */
-UNIT_TEST(missing_ones_of_equal_payload_are_counted)
+static void missing_ones_of_equal_payload_are_counted(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_contract);
     kit.log.equal_payloads = true;
@@ -131,8 +136,9 @@ UNIT_TEST(missing_ones_of_equal_payload_are_counted)
     assert_int_equal(ledger->missing[1], 3);
 }
 
-UNIT_TEST(all_records_are_owed_when_work_is_done)
+static void all_records_are_owed_when_work_is_done(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_deliver(&kit, 4, 0, 11);
@@ -140,8 +146,9 @@ UNIT_TEST(all_records_are_owed_when_work_is_done)
     assert_int_equal(ledger->missing_count, KIT_RECORDS - 1);
 }
 
-UNIT_TEST(faults_leave_stretches_between_them)
+static void faults_leave_stretches_between_them(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     assert_int_equal(ledger_calm(ledger, 0, SECONDS(50)), SECONDS(50));
@@ -163,8 +170,9 @@ UNIT_TEST(faults_leave_stretches_between_them)
 }
 
 /* Goal: what a paused half sends leaves when the pause ends; others are not held back. */
-UNIT_TEST(a_pause_holds_back_its_own_lane)
+static void a_pause_holds_back_its_own_lane(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_inject(&kit, FAULT_PAUSE, SECONDS(4)); /* the committer */
@@ -180,8 +188,9 @@ UNIT_TEST(a_pause_holds_back_its_own_lane)
 
 /* Goal: a pause excuses and holds back nothing behind the death of its process, and no other death ends
  * it. Method: another half dies, the paused one's replacement dies, and then itself. */
-UNIT_TEST(a_pause_ends_with_its_process)
+static void a_pause_ends_with_its_process(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_inject(&kit, FAULT_PAUSE, SECONDS(40)); /* the committer */
@@ -207,8 +216,9 @@ static bool is_plain_answer(struct kit *kit, uint32_t request, enum port_code co
 }
 
 /* Goal: who asks for unusual entries hears of all answers that a retry may have to do with. */
-UNIT_TEST(an_answer_is_plain_when_it_settles_the_only_request_of_its_identity)
+static void an_answer_is_plain_when_it_settles_the_only_request_of_its_identity(void **state)
 {
+    (void)state;
     struct kit kit;
     (void)start(&kit);
     const uint32_t only = kit_send(&kit, kit_committer, 1);
@@ -231,8 +241,9 @@ static bool is_plain_send(struct kit *kit, lane sender, uint32_t envelope)
 }
 
 /* Goal: the same of requests, and of those after the end of their half. */
-UNIT_TEST(a_send_is_plain_when_it_is_the_first_of_its_identity_and_its_half_lives)
+static void a_send_is_plain_when_it_is_the_first_of_its_identity_and_its_half_lives(void **state)
 {
+    (void)state;
     struct kit kit;
     (void)start(&kit);
     assert_true(is_plain_send(&kit, kit_writer, 1));
@@ -249,8 +260,9 @@ UNIT_TEST(a_send_is_plain_when_it_is_the_first_of_its_identity_and_its_half_live
     }
 }
 
-UNIT_TEST(unknown_records_and_lanes_are_checks)
+static void unknown_records_and_lanes_are_checks(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     expect_check_failure(ledger_record(ledger, 0));
@@ -259,8 +271,9 @@ UNIT_TEST(unknown_records_and_lanes_are_checks)
 }
 
 /* Goal: hand-overs go in any order; the highest is remembered. */
-UNIT_TEST(a_rollback_reaches_the_highest_hand_over)
+static void a_rollback_reaches_the_highest_hand_over(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_accept(&kit, 3, 3);
@@ -270,8 +283,9 @@ UNIT_TEST(a_rollback_reaches_the_highest_hand_over)
 }
 
 /* Goal: the first hand-over counts, for excuses start from it. */
-UNIT_TEST(the_first_hand_over_is_remembered)
+static void the_first_hand_over_is_remembered(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_wait(&kit, SECONDS(7));
@@ -283,8 +297,9 @@ UNIT_TEST(the_first_hand_over_is_remembered)
 }
 
 /* Goal: only the same record may find its own name released. */
-UNIT_TEST(a_released_name_is_the_same_records)
+static void a_released_name_is_the_same_records(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_effect(&kit, WORLD_CREATED, 1, 11, 0);
@@ -303,8 +318,9 @@ UNIT_TEST(a_released_name_is_the_same_records)
 }
 
 /* Goal: nothing but a pause holds a request back. */
-UNIT_TEST(an_outage_does_not_hold_requests_back)
+static void an_outage_does_not_hold_requests_back(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     kit_inject(&kit, FAULT_OUTAGE, SECONDS(4));
@@ -313,8 +329,9 @@ UNIT_TEST(an_outage_does_not_hold_requests_back)
 }
 
 /* Goal: what no journal entry staged, and what a checkpoint lists all the same, is passed over. */
-UNIT_TEST(a_checkpoint_may_list_what_was_never_staged)
+static void a_checkpoint_may_list_what_was_never_staged(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     (void)kit_send(&kit, kit_committer, 35);
@@ -327,8 +344,9 @@ UNIT_TEST(a_checkpoint_may_list_what_was_never_staged)
 }
 
 /* Goal: numbers at the very end of what is kept are unknown, not read from beyond it. */
-UNIT_TEST(numbers_just_past_the_known_ones_are_unknown)
+static void numbers_just_past_the_known_ones_are_unknown(void **state)
 {
+    (void)state;
     struct kit kit;
     const struct ledger *ledger = start(&kit);
     (void)kit_send(&kit, kit_writer, 0);
@@ -344,3 +362,23 @@ UNIT_TEST(numbers_just_past_the_known_ones_are_unknown)
     kit_effect(&kit, WORLD_REMOVED, 0, next, 0);
     assert_true(ledger->resources.capacity * ARENA_ARRAY_BLOCK > next);
 }
+
+TEST_MAIN(oracle_ledger,
+          TEST(many_identities_and_requests_are_kept),
+          TEST(stagings_are_kept_for_ever),
+          TEST(splits_are_covered_and_rolled_back_apart),
+          TEST(a_second_timeline_is_walked_and_not_counted_again),
+          TEST(missing_ones_of_equal_payload_are_counted),
+          TEST(all_records_are_owed_when_work_is_done),
+          TEST(faults_leave_stretches_between_them),
+          TEST(a_pause_holds_back_its_own_lane),
+          TEST(a_pause_ends_with_its_process),
+          TEST(an_answer_is_plain_when_it_settles_the_only_request_of_its_identity),
+          TEST(a_send_is_plain_when_it_is_the_first_of_its_identity_and_its_half_lives),
+          TEST(unknown_records_and_lanes_are_checks),
+          TEST(a_rollback_reaches_the_highest_hand_over),
+          TEST(the_first_hand_over_is_remembered),
+          TEST(a_released_name_is_the_same_records),
+          TEST(an_outage_does_not_hold_requests_back),
+          TEST(a_checkpoint_may_list_what_was_never_staged),
+          TEST(numbers_just_past_the_known_ones_are_unknown))

@@ -48,8 +48,9 @@ static void restart_second(struct kit *kit, uint32_t checkpoint)
     kit_stage(kit, HALF + 3, 28);
 }
 
-UNIT_TEST(a_region_rolls_back_its_own_records)
+static void a_region_rolls_back_its_own_records(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_contract, true);
     const struct ledger *ledger = kit.judge->ledger;
@@ -71,8 +72,9 @@ UNIT_TEST(a_region_rolls_back_its_own_records)
     assert_int_equal(ledger->held, 5);
 }
 
-UNIT_TEST(a_whole_start_ends_all_regions)
+static void a_whole_start_ends_all_regions(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_contract, true);
     const struct ledger *ledger = kit.judge->ledger;
@@ -87,8 +89,9 @@ UNIT_TEST(a_whole_start_ends_all_regions)
     assert_int_equal(ledger->batch_count, 2);
 }
 
-UNIT_TEST(a_lawful_region_restart_owns_what_it_should)
+static void a_lawful_region_restart_owns_what_it_should(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_ownership, true);
     const uint32_t checkpoint = stage_both(&kit);
@@ -104,8 +107,9 @@ UNIT_TEST(a_lawful_region_restart_owns_what_it_should)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(what_a_region_does_not_restore_is_lost)
+static void what_a_region_does_not_restore_is_lost(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_ownership, true);
     const uint32_t checkpoint = stage_both(&kit);
@@ -116,8 +120,9 @@ UNIT_TEST(what_a_region_does_not_restore_is_lost)
 }
 
 /* Goal: the collection of a region that goes on is nobody's to restore. */
-UNIT_TEST(what_a_living_region_holds_is_not_restored)
+static void what_a_living_region_holds_is_not_restored(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_ownership, true);
     const uint32_t checkpoint = stage_both(&kit);
@@ -127,8 +132,9 @@ UNIT_TEST(what_a_living_region_holds_is_not_restored)
 }
 
 /* Goal: both attempts report in their own right, and a zombie of the region in none. */
-UNIT_TEST(each_region_accounts_for_its_records)
+static void each_region_accounts_for_its_records(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_accounting, true);
     const uint32_t checkpoint = stage_both(&kit);
@@ -152,8 +158,9 @@ static uint32_t send(struct kit *kit, uint32_t subtask)
     return kit_send(kit, (lane)(kit_committer + subtask), 0);
 }
 
-UNIT_TEST(the_next_attempt_of_a_region_may_send)
+static void the_next_attempt_of_a_region_may_send(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_attempt_fenced, false);
     kit_speak(&kit, 1);
@@ -169,8 +176,9 @@ UNIT_TEST(the_next_attempt_of_a_region_may_send)
 }
 
 /* Goal: an eager effect is early only where its own region has lost its attempt. */
-UNIT_TEST(only_the_lost_region_was_early)
+static void only_the_lost_region_was_early(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_no_early_visibility, false);
     kit_speak(&kit, 0);
@@ -195,8 +203,9 @@ UNIT_TEST(only_the_lost_region_was_early)
 }
 
 /* Goal: a record of a restarted region is written once, and one that was written twice is seen. */
-UNIT_TEST(a_write_of_two_attempts_is_a_second_one)
+static void a_write_of_two_attempts_is_a_second_one(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_exactly_once_write, true);
     const uint32_t checkpoint = stage_both(&kit);
@@ -215,8 +224,9 @@ UNIT_TEST(a_write_of_two_attempts_is_a_second_one)
 
 /* Goal: what a region hands over again must be stored before the next checkpoint, and what another
  * had stored stays so. */
-UNIT_TEST(a_checkpoint_after_a_region_restart_is_durable)
+static void a_checkpoint_after_a_region_restart_is_durable(void **state)
 {
+    (void)state;
     for (uint32_t stored = 0; stored < 2; stored++) {
         struct kit kit;
         prepare(&kit, &oracle_checkpoint_durable, false);
@@ -245,8 +255,9 @@ static void stop_region(struct kit *kit, enum stop_cause cause)
 }
 
 /* Goal: regions that the sink stops after the heal count among its restarts; crashes do not. */
-UNIT_TEST(regions_that_fail_after_the_heal_are_restarts)
+static void regions_that_fail_after_the_heal_are_restarts(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, &oracle_liveness, true);
     stop_region(&kit, STOP_CAUSE_SINK);
@@ -259,3 +270,16 @@ UNIT_TEST(regions_that_fail_after_the_heal_are_restarts)
     stop_region(&kit, STOP_CAUSE_SINK);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_regions,
+          TEST(a_region_rolls_back_its_own_records),
+          TEST(a_whole_start_ends_all_regions),
+          TEST(a_lawful_region_restart_owns_what_it_should),
+          TEST(what_a_region_does_not_restore_is_lost),
+          TEST(what_a_living_region_holds_is_not_restored),
+          TEST(each_region_accounts_for_its_records),
+          TEST(the_next_attempt_of_a_region_may_send),
+          TEST(only_the_lost_region_was_early),
+          TEST(a_write_of_two_attempts_is_a_second_one),
+          TEST(a_checkpoint_after_a_region_restart_is_durable),
+          TEST(regions_that_fail_after_the_heal_are_restarts))

@@ -16,8 +16,9 @@ static struct arena fresh_arena(void)
     return arena;
 }
 
-UNIT_TEST(a_key_keeps_its_slot)
+static void a_key_keeps_its_slot(void **state)
 {
+    (void)state;
     struct arena arena = fresh_arena();
     struct oracle_table table = {0};
     for (uint64_t key = 0; key < 1000; key++) {
@@ -35,8 +36,9 @@ UNIT_TEST(a_key_keeps_its_slot)
     assert_int_equal(table.count, 1000);
 }
 
-UNIT_TEST(what_was_never_put_is_not_found)
+static void what_was_never_put_is_not_found(void **state)
 {
+    (void)state;
     struct arena arena = fresh_arena();
     struct oracle_table table = {0};
     assert_null(oracle_table_find(&table, 1));
@@ -47,8 +49,9 @@ UNIT_TEST(what_was_never_put_is_not_found)
 }
 
 /* Goal: a dropped key leaves no hole that hides another one, and its slot serves again, zeroed. */
-UNIT_TEST(a_dropped_key_is_gone_and_the_others_stay)
+static void a_dropped_key_is_gone_and_the_others_stay(void **state)
 {
+    (void)state;
     struct arena arena = fresh_arena();
     struct oracle_table table = {0};
     for (uint64_t key = 0; key < 1000; key++) {
@@ -70,3 +73,8 @@ UNIT_TEST(a_dropped_key_is_gone_and_the_others_stay)
     assert_int_equal(arena.used, used);
     expect_check_failure(oracle_table_drop(&table, 3));
 }
+
+TEST_MAIN(oracle_table,
+          TEST(a_key_keeps_its_slot),
+          TEST(what_was_never_put_is_not_found),
+          TEST(a_dropped_key_is_gone_and_the_others_stay))

@@ -72,8 +72,9 @@ static void goal_of_subscription(struct kit *kit)
 }
 
 /* Goal: an oracle hears the kinds it wants, after the ledger took them in. */
-UNIT_TEST(an_oracle_hears_what_it_wants_and_no_more)
+static void an_oracle_hears_what_it_wants_and_no_more(void **state)
 {
+    (void)state;
     struct kit kit;
     goal_of_subscription(&kit);
     const struct counts *counts = kit.judge->states[0];
@@ -87,8 +88,9 @@ UNIT_TEST(an_oracle_hears_what_it_wants_and_no_more)
     assert_int_equal(counts->covered_seen, 3);
 }
 
-UNIT_TEST(heal_and_end_reach_every_oracle_once)
+static void heal_and_end_reach_every_oracle_once(void **state)
 {
+    (void)state;
     struct kit kit;
     goal_of_subscription(&kit);
     const struct counts *counts = kit.judge->states[0];
@@ -140,8 +142,9 @@ static uint32_t ask(struct kit *kit, enum verdict verdict, uint64_t subject)
         (struct journal_entry){.kind = HOST_RECORD_GONE, .code = (uint8_t)verdict, .a = subject});
 }
 
-UNIT_TEST(the_first_violation_stays)
+static void the_first_violation_stays(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &saying);
     kit_start(&kit);
@@ -154,8 +157,9 @@ UNIT_TEST(the_first_violation_stays)
     assert_string_equal(kit_finding(&kit)->message, "leak: subject 5");
 }
 
-UNIT_TEST(a_violation_outranks_inconclusive_before_and_after)
+static void a_violation_outranks_inconclusive_before_and_after(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &saying);
     kit_start(&kit);
@@ -171,8 +175,9 @@ UNIT_TEST(a_violation_outranks_inconclusive_before_and_after)
 }
 
 /* Goal: no verdict at a limit, but for what was already seen; the end checks are not made. */
-UNIT_TEST(a_limit_leaves_violations_and_judges_nothing_else)
+static void a_limit_leaves_violations_and_judges_nothing_else(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &saying);
     kit_start(&kit);
@@ -205,8 +210,9 @@ static const struct oracle_type wordy = {
     .at_end = say_much,
 };
 
-UNIT_TEST(a_long_message_is_cut_and_ends)
+static void a_long_message_is_cut_and_ends(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &wordy);
     kit_start(&kit);
@@ -217,8 +223,9 @@ UNIT_TEST(a_long_message_is_cut_and_ends)
 }
 
 /* Goal: findings of several oracles stay apart, and each hears its own kinds. */
-UNIT_TEST(each_oracle_has_its_own_finding)
+static void each_oracle_has_its_own_finding(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &saying);
     const struct oracle_type *const types[] = {&counting, &saying, &wordy, &saying};
@@ -290,8 +297,9 @@ static void mark_most(struct kit *kit, uint32_t what)
 }
 
 /* Goal: each mark stands for one thing that happened, and for nothing else. */
-UNIT_TEST(marks_say_what_was_seen)
+static void marks_say_what_was_seen(void **state)
 {
+    (void)state;
     for (uint32_t what = 0; what < ARRAY_COUNT(all_marks); what++) {
         struct kit kit;
         mark_most(&kit, what);
@@ -324,8 +332,9 @@ static const struct oracle_type of_the_unusual = {
     .on_entry = report_record,
 };
 
-UNIT_TEST(an_unusual_entry_reaches_those_that_want_no_plain_one)
+static void an_unusual_entry_reaches_those_that_want_no_plain_one(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &of_the_unusual);
     kit_start(&kit);
@@ -342,11 +351,24 @@ UNIT_TEST(an_unusual_entry_reaches_those_that_want_no_plain_one)
 
 /* Goal: a checked build asks an oracle about plain entries all the same, and it must have nothing to
  * say. */
-UNIT_TEST(a_finding_in_a_plain_entry_fails_a_checked_build)
+static void a_finding_in_a_plain_entry_fails_a_checked_build(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &of_the_unusual);
     kit_start(&kit);
     kit_host(&kit, HOST_RECORD, 1);
     expect_check_failure(kit_host(&kit, HOST_ACCEPTED, 1));
 }
+
+TEST_MAIN(oracle,
+          TEST(an_oracle_hears_what_it_wants_and_no_more),
+          TEST(heal_and_end_reach_every_oracle_once),
+          TEST(the_first_violation_stays),
+          TEST(a_violation_outranks_inconclusive_before_and_after),
+          TEST(a_limit_leaves_violations_and_judges_nothing_else),
+          TEST(a_long_message_is_cut_and_ends),
+          TEST(each_oracle_has_its_own_finding),
+          TEST(marks_say_what_was_seen),
+          TEST(an_unusual_entry_reaches_those_that_want_no_plain_one),
+          TEST(a_finding_in_a_plain_entry_fails_a_checked_build))

@@ -7,8 +7,9 @@
 #include <string.h>
 
 /* Goal: the index goes into results, so the order is part of the contract. */
-UNIT_TEST(the_order_is_fixed)
+static void the_order_is_fixed(void **state)
 {
+    (void)state;
     const char *const names[] = {
         "checkpoint-durable",
         "at-least-once",
@@ -66,16 +67,18 @@ UNIT_TEST(the_order_is_fixed)
     }
 }
 
-UNIT_TEST(unknown_names_are_not_found)
+static void unknown_names_are_not_found(void **state)
 {
+    (void)state;
     assert_null(oracle_by_name(BYTES_LITERAL("")));
     assert_null(oracle_by_name(BYTES_LITERAL("liveness ")));
     assert_null(oracle_by_name(BYTES_LITERAL("live")));
 }
 
 /* Goal: a sentence, lists that end, mutant ids as the mutants' files start, and something to do. */
-UNIT_TEST(each_oracle_is_complete)
+static void each_oracle_is_complete(void **state)
 {
+    (void)state;
     for (size_t index = 0; index < oracle_type_count; index++) {
         const struct oracle_type *type = oracle_types[index];
         assert_true(strlen(type->sentence) > 0);
@@ -96,8 +99,9 @@ UNIT_TEST(each_oracle_is_complete)
 }
 
 /* Goal: one lawful staged run with a crash and a lost answer is clean under every oracle. */
-UNIT_TEST(a_lawful_run_is_clean_under_all)
+static void a_lawful_run_is_clean_under_all(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, NULL);
     kit.facts.staged = true;
@@ -156,3 +160,9 @@ UNIT_TEST(a_lawful_run_is_clean_under_all)
                          is_judged ? VERDICT_OK : VERDICT_NOT_JUDGED);
     }
 }
+
+TEST_MAIN(oracle_types,
+          TEST(the_order_is_fixed),
+          TEST(unknown_names_are_not_found),
+          TEST(each_oracle_is_complete),
+          TEST(a_lawful_run_is_clean_under_all))

@@ -37,8 +37,9 @@ static uint16_t add_one(struct toy *toy)
     return toy->heard[0].code;
 }
 
-UNIT_TEST(one_choice_fails_one_request)
+static void one_choice_fails_one_request(void **state)
 {
+    (void)state;
     struct toy toy;
     open_with(&toy, &catalogue, true);
     toy_pin(&toy, &table.sites[0], 1, 2);
@@ -53,8 +54,9 @@ UNIT_TEST(one_choice_fails_one_request)
     toy_close(&toy);
 }
 
-UNIT_TEST(a_lasting_failure_ends_after_its_calls_or_with_the_attempt)
+static void a_lasting_failure_ends_after_its_calls_or_with_the_attempt(void **state)
 {
+    (void)state;
     struct toy toy;
     open_with(&toy, &catalogue, true);
     toy_pin(&toy, &table.sites[1], 0, 1);
@@ -71,8 +73,9 @@ UNIT_TEST(a_lasting_failure_ends_after_its_calls_or_with_the_attempt)
     toy_close(&toy);
 }
 
-UNIT_TEST(naming_the_fault_of_another_site_leaves_the_run_as_it_was)
+static void naming_the_fault_of_another_site_leaves_the_run_as_it_was(void **state)
 {
+    (void)state;
     uint64_t digests[2];
     for (size_t names = 0; names < 2; names++) {
         struct toy toy;
@@ -87,8 +90,9 @@ UNIT_TEST(naming_the_fault_of_another_site_leaves_the_run_as_it_was)
     assert_int_equal(digests[0], digests[1]);
 }
 
-UNIT_TEST(an_observed_outcome_is_not_drawn_under_the_documented_profile)
+static void an_observed_outcome_is_not_drawn_under_the_documented_profile(void **state)
 {
+    (void)state;
     static const struct choice_outcome own[] = {{"fine", 1, FAULT_NONE, NULL},
                                                 {"seen", 1, FAULT_REFUSED, "observed X-02"}};
     static const struct choice_site site = {0x4002, 2, "toy.own", own, ""};
@@ -116,3 +120,10 @@ UNIT_TEST(an_observed_outcome_is_not_drawn_under_the_documented_profile)
         toy_close(&toy);
     }
 }
+
+TEST_MAIN(failure,
+          TEST(an_observed_outcome_is_not_drawn_under_the_documented_profile),
+
+          TEST(one_choice_fails_one_request),
+          TEST(a_lasting_failure_ends_after_its_calls_or_with_the_attempt),
+          TEST(naming_the_fault_of_another_site_leaves_the_run_as_it_was))

@@ -22,8 +22,9 @@ static void start(struct toy *toy, enum toy_fate fate, enum link_cut cut)
     (void)link_send(toy->link, TOY_SENDER_NODE, 1, lane_make(LANE_WRITER, 0), 1, &call);
 }
 
-UNIT_TEST(every_fault_gives_a_prefix_and_one_end)
+static void every_fault_gives_a_prefix_and_one_end(void **state)
 {
+    (void)state;
     static const struct {
         enum toy_fate fate;
         enum link_cut cut;
@@ -71,8 +72,9 @@ static void die(struct toy *toy, const struct link_answer *answer)
     link_forget(toy->link, answer->sender);
 }
 
-UNIT_TEST(nothing_follows_a_cancellation_or_a_crash)
+static void nothing_follows_a_cancellation_or_a_crash(void **state)
 {
+    (void)state;
     for (int crashes = 0; crashes < 2; crashes++) {
         struct toy toy;
         start(&toy, TOY_DELIVERED, 0);
@@ -83,3 +85,7 @@ UNIT_TEST(nothing_follows_a_cancellation_or_a_crash)
         toy_close(&toy);
     }
 }
+
+TEST_MAIN(link_server_stream,
+          TEST(every_fault_gives_a_prefix_and_one_end),
+          TEST(nothing_follows_a_cancellation_or_a_crash))

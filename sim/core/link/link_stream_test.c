@@ -40,8 +40,9 @@ static void expect_end(const struct toy_heard *heard, enum port_outcome outcome,
     assert_int_equal(heard->code, code);
 }
 
-UNIT_TEST(pipelined_messages_take_effect_and_are_answered_in_order)
+static void pipelined_messages_take_effect_and_are_answered_in_order(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     feed_some(&toy, 1, STREAM, 4);
@@ -71,8 +72,9 @@ UNIT_TEST(pipelined_messages_take_effect_and_are_answered_in_order)
 }
 
 /* A seeded tape swaps ties of other events; it may never swap two messages. */
-UNIT_TEST(no_tie_and_no_latency_changes_the_order_of_a_stream)
+static void no_tie_and_no_latency_changes_the_order_of_a_stream(void **state)
 {
+    (void)state;
     const struct fault_menu menu = {.kinds = UINT32_C(1) << FAULT_LATENCY | UINT32_C(1)
                                                                                 << FAULT_ORDER};
     for (uint64_t seed = 0; seed < 100; seed++) {
@@ -114,8 +116,9 @@ struct cut_case {
     nanos end;
 };
 
-UNIT_TEST(a_cut_leaves_a_prefix_applied_and_everything_unanswered_unknown)
+static void a_cut_leaves_a_prefix_applied_and_everything_unanswered_unknown(void **state)
 {
+    (void)state;
     static const struct cut_case cases[] = {
         {0, TOY_CUT_NOT_APPLIED, 0, PORT_UNAVAILABLE, 2 * LEG},
         {0, TOY_CUT_APPLIED, 1, PORT_ABORTED, 2 * LEG},
@@ -144,8 +147,9 @@ UNIT_TEST(a_cut_leaves_a_prefix_applied_and_everything_unanswered_unknown)
     }
 }
 
-UNIT_TEST(an_error_code_comes_in_a_response_or_ends_the_stream)
+static void an_error_code_comes_in_a_response_or_ends_the_stream(void **state)
 {
+    (void)state;
     for (uint32_t error = ERROR_ONCE; error <= ERROR_ENDS_STREAMS; error++) {
         struct toy toy;
         const struct link_options options = {
@@ -161,8 +165,9 @@ UNIT_TEST(an_error_code_comes_in_a_response_or_ends_the_stream)
     }
 }
 
-UNIT_TEST(answers_that_arrived_before_a_cut_stand)
+static void answers_that_arrived_before_a_cut_stand(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_feed_site, 1, TOY_CUT_APPLIED);
@@ -177,8 +182,9 @@ UNIT_TEST(answers_that_arrived_before_a_cut_stand)
     close_clean(&toy);
 }
 
-UNIT_TEST(what_is_sent_after_a_cut_waits_for_the_end_and_has_no_effect)
+static void what_is_sent_after_a_cut_waits_for_the_end_and_has_no_effect(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_feed_site, 0, TOY_REQUEST_LOST);
@@ -195,8 +201,9 @@ UNIT_TEST(what_is_sent_after_a_cut_waits_for_the_end_and_has_no_effect)
     close_clean(&toy);
 }
 
-UNIT_TEST(a_message_on_a_stream_that_is_over_is_refused_for_certain)
+static void a_message_on_a_stream_that_is_over_is_refused_for_certain(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     feed_some(&toy, 1, STREAM, 0);
@@ -216,8 +223,9 @@ UNIT_TEST(a_message_on_a_stream_that_is_over_is_refused_for_certain)
     close_clean(&toy);
 }
 
-UNIT_TEST(an_error_in_a_message_is_definite_and_the_stream_goes_on)
+static void an_error_in_a_message_is_definite_and_the_stream_goes_on(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_feed_site, 1, TOY_REFUSED_UNAVAILABLE);
@@ -243,8 +251,9 @@ UNIT_TEST(an_error_in_a_message_is_definite_and_the_stream_goes_on)
     close_clean(&toy);
 }
 
-UNIT_TEST(a_duplicated_message_takes_effect_twice_in_a_row)
+static void a_duplicated_message_takes_effect_twice_in_a_row(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_feed_site, 0, TOY_DUPLICATED);
@@ -258,8 +267,9 @@ UNIT_TEST(a_duplicated_message_takes_effect_twice_in_a_row)
     close_clean(&toy);
 }
 
-UNIT_TEST(a_service_may_answer_twice_late_or_not_at_all)
+static void a_service_may_answer_twice_late_or_not_at_all(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_open_stream(&toy, 1, OPENER, STREAM);
@@ -282,8 +292,9 @@ UNIT_TEST(a_service_may_answer_twice_late_or_not_at_all)
     close_clean(&toy);
 }
 
-UNIT_TEST(a_service_that_ends_a_stream_ignores_what_is_behind)
+static void a_service_that_ends_a_stream_ignores_what_is_behind(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_open_stream(&toy, 1, OPENER, STREAM);
@@ -299,8 +310,9 @@ UNIT_TEST(a_service_that_ends_a_stream_ignores_what_is_behind)
 
 /* --- late effects and successors --------------------------------------------------------------- */
 
-UNIT_TEST(a_late_message_lands_before_the_successor_opens)
+static void a_late_message_lands_before_the_successor_opens(void **state)
 {
+    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){.latency_least = LEG, .late_effect_max = HOURS(1)},
@@ -332,8 +344,9 @@ UNIT_TEST(a_late_message_lands_before_the_successor_opens)
     close_clean(&toy);
 }
 
-UNIT_TEST(a_late_message_without_a_successor_lands_at_its_drawn_instant)
+static void a_late_message_without_a_successor_lands_at_its_drawn_instant(void **state)
 {
+    (void)state;
     static const nanos instants[] = {2 * LEG + 1, SECONDS(30) + 2 * LEG, HOURS(1)};
     for (uint32_t i = 0; i < ARRAY_COUNT(instants); i++) {
         struct toy toy;
@@ -352,8 +365,9 @@ UNIT_TEST(a_late_message_without_a_successor_lands_at_its_drawn_instant)
     }
 }
 
-UNIT_TEST(heal_lands_late_and_delayed_messages_now)
+static void heal_lands_late_and_delayed_messages_now(void **state)
 {
+    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){.latency_least = LEG, .late_effect_max = HOURS(1)},
@@ -377,8 +391,9 @@ UNIT_TEST(heal_lands_late_and_delayed_messages_now)
 
 /* --- senders ----------------------------------------------------------------------------------- */
 
-UNIT_TEST(messages_of_a_dead_sender_land_in_order_before_its_successor)
+static void messages_of_a_dead_sender_land_in_order_before_its_successor(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     /* The first message of the old connection is slow, so all of them are. */
@@ -407,8 +422,9 @@ UNIT_TEST(messages_of_a_dead_sender_land_in_order_before_its_successor)
 }
 
 /* What dies with its connection is not waited for, and what would land later lands now. */
-UNIT_TEST(a_fate_of_a_dead_senders_message_is_its_fate_before_a_successor)
+static void a_fate_of_a_dead_senders_message_is_its_fate_before_a_successor(void **state)
 {
+    (void)state;
     static const uint8_t fates[] = {TOY_CUT_NOT_APPLIED, TOY_APPLIED_LATER};
     static const uint64_t totals[] = {1, 1 + 2};
     for (uint32_t i = 0; i < ARRAY_COUNT(fates); i++) {
@@ -434,8 +450,9 @@ UNIT_TEST(a_fate_of_a_dead_senders_message_is_its_fate_before_a_successor)
     }
 }
 
-UNIT_TEST(a_living_stream_of_the_same_channel_is_not_hurried)
+static void a_living_stream_of_the_same_channel_is_not_hurried(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.latency"), 0, 2);
@@ -450,8 +467,9 @@ UNIT_TEST(a_living_stream_of_the_same_channel_is_not_hurried)
     close_clean(&toy);
 }
 
-UNIT_TEST(cancelling_a_stream_by_its_opening_drops_all_answers)
+static void cancelling_a_stream_by_its_opening_drops_all_answers(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     feed_some(&toy, 1, STREAM, 2);
@@ -466,8 +484,9 @@ UNIT_TEST(cancelling_a_stream_by_its_opening_drops_all_answers)
     close_clean(&toy);
 }
 
-UNIT_TEST(cancelling_one_message_keeps_the_others)
+static void cancelling_one_message_keeps_the_others(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     feed_some(&toy, 1, STREAM, 3);
@@ -483,8 +502,9 @@ UNIT_TEST(cancelling_one_message_keeps_the_others)
     close_clean(&toy);
 }
 
-UNIT_TEST(a_paused_process_hears_no_stream_and_its_death_unsends)
+static void a_paused_process_hears_no_stream_and_its_death_unsends(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     feed_some(&toy, 1, STREAM, 1);
@@ -501,8 +521,9 @@ UNIT_TEST(a_paused_process_hears_no_stream_and_its_death_unsends)
     close_clean(&toy);
 }
 
-UNIT_TEST(heal_ends_a_pause_of_a_stream)
+static void heal_ends_a_pause_of_a_stream(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     feed_some(&toy, 1, STREAM, 1);
@@ -520,8 +541,9 @@ UNIT_TEST(heal_ends_a_pause_of_a_stream)
     close_clean(&toy);
 }
 
-UNIT_TEST(a_service_may_push_until_the_connection_is_gone)
+static void a_service_may_push_until_the_connection_is_gone(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     const struct model_reply message = {.kind = PORT_STREAM_MESSAGE};
@@ -542,8 +564,9 @@ UNIT_TEST(a_service_may_push_until_the_connection_is_gone)
     close_clean(&toy);
 }
 
-UNIT_TEST(a_message_behind_the_deadline_of_its_stream_ends_it)
+static void a_message_behind_the_deadline_of_its_stream_ends_it(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_open_stream_for(&toy, 1, OPENER, STREAM, 2 * LEG);
@@ -598,9 +621,36 @@ static uint64_t seeded_digest(uint64_t seed, uint8_t fill)
     return digest;
 }
 
-UNIT_TEST(one_seed_gives_one_trace_and_leaves_nothing_behind)
+static void one_seed_gives_one_trace_and_leaves_nothing_behind(void **state)
 {
+    (void)state;
     for (uint64_t seed = 0; seed < 300; seed++) {
         assert_int_equal(seeded_digest(seed, 0x00), seeded_digest(seed, 0xff));
     }
 }
+
+TEST_MAIN(link_stream,
+          TEST(pipelined_messages_take_effect_and_are_answered_in_order),
+          TEST(no_tie_and_no_latency_changes_the_order_of_a_stream),
+          TEST(a_cut_leaves_a_prefix_applied_and_everything_unanswered_unknown),
+          TEST(an_error_code_comes_in_a_response_or_ends_the_stream),
+          TEST(answers_that_arrived_before_a_cut_stand),
+          TEST(what_is_sent_after_a_cut_waits_for_the_end_and_has_no_effect),
+          TEST(a_message_on_a_stream_that_is_over_is_refused_for_certain),
+          TEST(an_error_in_a_message_is_definite_and_the_stream_goes_on),
+          TEST(a_duplicated_message_takes_effect_twice_in_a_row),
+          TEST(a_service_may_answer_twice_late_or_not_at_all),
+          TEST(a_service_that_ends_a_stream_ignores_what_is_behind),
+          TEST(a_late_message_lands_before_the_successor_opens),
+          TEST(a_late_message_without_a_successor_lands_at_its_drawn_instant),
+          TEST(heal_lands_late_and_delayed_messages_now),
+          TEST(messages_of_a_dead_sender_land_in_order_before_its_successor),
+          TEST(a_fate_of_a_dead_senders_message_is_its_fate_before_a_successor),
+          TEST(a_living_stream_of_the_same_channel_is_not_hurried),
+          TEST(cancelling_a_stream_by_its_opening_drops_all_answers),
+          TEST(cancelling_one_message_keeps_the_others),
+          TEST(a_paused_process_hears_no_stream_and_its_death_unsends),
+          TEST(heal_ends_a_pause_of_a_stream),
+          TEST(a_service_may_push_until_the_connection_is_gone),
+          TEST(a_message_behind_the_deadline_of_its_stream_ends_it),
+          TEST(one_seed_gives_one_trace_and_leaves_nothing_behind))

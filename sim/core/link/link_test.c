@@ -37,8 +37,9 @@ static void expect_heard(const struct toy_heard *heard, enum port_outcome outcom
     assert_int_equal(heard->code, code);
 }
 
-UNIT_TEST(a_delivered_call_takes_effect_after_one_leg_and_answers_after_two)
+static void a_delivered_call_takes_effect_after_one_leg_and_answers_after_two(void **state)
 {
+    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_DELIVERED);
     expect_heard(&toy.heard[0], PORT_OUTCOME_OK, PORT_OK);
@@ -50,8 +51,9 @@ UNIT_TEST(a_delivered_call_takes_effect_after_one_leg_and_answers_after_two)
     toy_close(&toy);
 }
 
-UNIT_TEST(a_call_is_noted_with_its_method_value_identity_deadline_and_wall_clock)
+static void a_call_is_noted_with_its_method_value_identity_deadline_and_wall_clock(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     clock_jump(&toy.world->nodes[TOY_SENDER_NODE].clock, 0, 77);
@@ -79,8 +81,9 @@ UNIT_TEST(a_call_is_noted_with_its_method_value_identity_deadline_and_wall_clock
     toy_close(&toy);
 }
 
-UNIT_TEST(a_lost_request_has_no_effect_and_is_unknown_at_its_deadline)
+static void a_lost_request_has_no_effect_and_is_unknown_at_its_deadline(void **state)
 {
+    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_REQUEST_LOST);
     expect_heard(&toy.heard[0], PORT_OUTCOME_UNKNOWN, PORT_DEADLINE_EXCEEDED);
@@ -93,8 +96,9 @@ UNIT_TEST(a_lost_request_has_no_effect_and_is_unknown_at_its_deadline)
     toy_close(&toy);
 }
 
-UNIT_TEST(a_lost_answer_leaves_the_effect_and_is_unknown_at_its_deadline)
+static void a_lost_answer_leaves_the_effect_and_is_unknown_at_its_deadline(void **state)
 {
+    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_ANSWER_LOST);
     expect_heard(&toy.heard[0], PORT_OUTCOME_UNKNOWN, PORT_DEADLINE_EXCEEDED);
@@ -104,8 +108,9 @@ UNIT_TEST(a_lost_answer_leaves_the_effect_and_is_unknown_at_its_deadline)
     toy_close(&toy);
 }
 
-UNIT_TEST(a_refused_call_has_no_effect_and_its_code_decides_what_the_caller_knows)
+static void a_refused_call_has_no_effect_and_its_code_decides_what_the_caller_knows(void **state)
 {
+    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_REFUSED_UNAVAILABLE);
     expect_heard(&toy.heard[0], PORT_OUTCOME_UNKNOWN, PORT_UNAVAILABLE);
@@ -122,8 +127,9 @@ UNIT_TEST(a_refused_call_has_no_effect_and_its_code_decides_what_the_caller_know
     toy_close(&toy);
 }
 
-UNIT_TEST(an_ambiguous_code_comes_after_the_effect)
+static void an_ambiguous_code_comes_after_the_effect(void **state)
 {
+    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_AMBIGUOUS);
     expect_heard(&toy.heard[0], PORT_OUTCOME_UNKNOWN, PORT_INTERNAL);
@@ -132,8 +138,9 @@ UNIT_TEST(an_ambiguous_code_comes_after_the_effect)
     toy_close(&toy);
 }
 
-UNIT_TEST(a_duplicated_call_takes_effect_twice_and_is_answered_once)
+static void a_duplicated_call_takes_effect_twice_and_is_answered_once(void **state)
 {
+    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_DUPLICATED);
     expect_heard(&toy.heard[0], PORT_OUTCOME_OK, PORT_OK);
@@ -145,8 +152,9 @@ UNIT_TEST(a_duplicated_call_takes_effect_twice_and_is_answered_once)
 
 /* Goal: a payload in a block is not cloned, and its block is given back whoever hears of it. Method:
  * after a first call with two replies, further ones of any fate need no more memory. */
-UNIT_TEST(a_payload_in_a_block_is_handed_on_and_its_block_is_given_back)
+static void a_payload_in_a_block_is_handed_on_and_its_block_is_given_back(void **state)
 {
+    (void)state;
     static const enum toy_fate fates[] = {
         TOY_DUPLICATED, TOY_DELIVERED, TOY_AMBIGUOUS, TOY_ANSWER_LOST, TOY_APPLIED_LATER};
     struct toy toy;
@@ -167,8 +175,9 @@ UNIT_TEST(a_payload_in_a_block_is_handed_on_and_its_block_is_given_back)
     toy_close(&toy);
 }
 
-UNIT_TEST(a_wrapped_refusal_hides_its_code_behind_an_outer_cause)
+static void a_wrapped_refusal_hides_its_code_behind_an_outer_cause(void **state)
 {
+    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_WRAPPED);
     expect_heard(&toy.heard[0], PORT_OUTCOME_UNKNOWN, PORT_INVALID_ARGUMENT);
@@ -180,8 +189,9 @@ UNIT_TEST(a_wrapped_refusal_hides_its_code_behind_an_outer_cause)
 }
 
 /* Goal: X-05. Method: the answer alone. */
-UNIT_TEST(an_outer_cause_may_leave_open_what_the_inner_one_settles)
+static void an_outer_cause_may_leave_open_what_the_inner_one_settles(void **state)
 {
+    (void)state;
     static const struct {
         struct fate fate;
         enum port_outcome outcome;
@@ -198,8 +208,9 @@ UNIT_TEST(an_outer_cause_may_leave_open_what_the_inner_one_settles)
     }
 }
 
-UNIT_TEST(an_outage_hits_further_calls_of_any_sender_without_a_draw)
+static void an_outage_hits_further_calls_of_any_sender_without_a_draw(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_add_site, 0, TOY_OUTAGE);
@@ -216,8 +227,9 @@ UNIT_TEST(an_outage_hits_further_calls_of_any_sender_without_a_draw)
     toy_close(&toy);
 }
 
-UNIT_TEST(heal_ends_an_outage)
+static void heal_ends_an_outage(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_add_site, 0, TOY_OUTAGE);
@@ -233,8 +245,9 @@ UNIT_TEST(heal_ends_an_outage)
 
 /* --- what the model replies -------------------------------------------------------------------- */
 
-UNIT_TEST(a_definite_error_of_the_model_carries_its_detail)
+static void a_definite_error_of_the_model_carries_its_detail(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, TOY_AMOUNT_INVALID, SECONDS(10));
@@ -244,8 +257,9 @@ UNIT_TEST(a_definite_error_of_the_model_carries_its_detail)
     toy_close(&toy);
 }
 
-UNIT_TEST(an_ambiguous_code_of_the_model_is_unknown_to_the_caller)
+static void an_ambiguous_code_of_the_model_is_unknown_to_the_caller(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, TOY_AMOUNT_INTERNAL, SECONDS(10));
@@ -254,8 +268,10 @@ UNIT_TEST(an_ambiguous_code_of_the_model_is_unknown_to_the_caller)
     toy_close(&toy);
 }
 
-UNIT_TEST(an_answer_that_takes_longer_than_the_deadline_is_a_timeout_after_the_effect)
+static void
+an_answer_that_takes_longer_than_the_deadline_is_a_timeout_after_the_effect(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, TOY_AMOUNT_SLOW, SECONDS(1));
@@ -269,8 +285,9 @@ UNIT_TEST(an_answer_that_takes_longer_than_the_deadline_is_a_timeout_after_the_e
     toy_close(&toy);
 }
 
-UNIT_TEST(a_call_without_a_reply_times_out)
+static void a_call_without_a_reply_times_out(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, TOY_AMOUNT_SILENT, SECONDS(3));
@@ -280,8 +297,9 @@ UNIT_TEST(a_call_without_a_reply_times_out)
     toy_close(&toy);
 }
 
-UNIT_TEST(a_deadline_shorter_than_a_leg_times_out_before_the_effect)
+static void a_deadline_shorter_than_a_leg_times_out_before_the_effect(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, 5, US(100));
@@ -292,8 +310,9 @@ UNIT_TEST(a_deadline_shorter_than_a_leg_times_out_before_the_effect)
     toy_close(&toy);
 }
 
-UNIT_TEST(a_call_without_a_deadline_has_the_default_one)
+static void a_call_without_a_deadline_has_the_default_one(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, &toy_add_site, 0, TOY_REQUEST_LOST);
@@ -305,8 +324,9 @@ UNIT_TEST(a_call_without_a_deadline_has_the_default_one)
 
 /* --- latency and late effects ------------------------------------------------------------------ */
 
-UNIT_TEST(latency_classes_delay_the_effect)
+static void latency_classes_delay_the_effect(void **state)
 {
+    (void)state;
     static const nanos effects[] = {LEG, 2 * LEG, 10 * LEG, SECONDS(10) - 1};
     for (uint32_t i = 0; i < ARRAY_COUNT(effects); i++) {
         struct toy toy;
@@ -319,8 +339,9 @@ UNIT_TEST(latency_classes_delay_the_effect)
     }
 }
 
-UNIT_TEST(an_arrival_just_before_the_deadline_is_answered_too_late)
+static void an_arrival_just_before_the_deadline_is_answered_too_late(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.latency"), 0, 3);
@@ -338,8 +359,9 @@ struct late_case {
     nanos effect;
 };
 
-UNIT_TEST(a_late_effect_lands_within_its_bound)
+static void a_late_effect_lands_within_its_bound(void **state)
 {
+    (void)state;
     static const struct late_case cases[] = {
         {0, 0, SECONDS(10) + 1},
         {0, 2, SECONDS(10) + LEG},
@@ -373,8 +395,9 @@ UNIT_TEST(a_late_effect_lands_within_its_bound)
     }
 }
 
-UNIT_TEST(classes_of_late_effects_that_fall_together_are_not_offered)
+static void classes_of_late_effects_that_fall_together_are_not_offered(void **state)
 {
+    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){.late_effect_max = SECONDS(40)},
@@ -390,8 +413,9 @@ UNIT_TEST(classes_of_late_effects_that_fall_together_are_not_offered)
     toy_close(&toy);
 }
 
-UNIT_TEST(heal_lands_late_effects_at_once_in_order_of_sending)
+static void heal_lands_late_effects_at_once_in_order_of_sending(void **state)
 {
+    (void)state;
     struct toy toy;
     toy_open(&toy, &(struct link_options){.late_effect_max = HOURS(2)}, NULL, NULL, 0);
     for (uint32_t i = 0; i < 3; i++) {
@@ -415,8 +439,9 @@ UNIT_TEST(heal_lands_late_effects_at_once_in_order_of_sending)
 
 /* --- pauses ------------------------------------------------------------------------------------ */
 
-UNIT_TEST(a_paused_request_with_an_absolute_deadline_expires_for_certain)
+static void a_paused_request_with_an_absolute_deadline_expires_for_certain(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.pause"), 0, 2);
@@ -433,8 +458,9 @@ UNIT_TEST(a_paused_request_with_an_absolute_deadline_expires_for_certain)
     toy_close(&toy);
 }
 
-UNIT_TEST(a_short_pause_lets_an_absolute_deadline_hold)
+static void a_short_pause_lets_an_absolute_deadline_hold(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.pause"), 0, 1);
@@ -445,8 +471,9 @@ UNIT_TEST(a_short_pause_lets_an_absolute_deadline_hold)
     toy_close(&toy);
 }
 
-UNIT_TEST(a_relative_deadline_starts_when_a_paused_request_leaves)
+static void a_relative_deadline_starts_when_a_paused_request_leaves(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.pause"), 0, 3);
@@ -459,8 +486,9 @@ UNIT_TEST(a_relative_deadline_starts_when_a_paused_request_leaves)
     toy_close(&toy);
 }
 
-UNIT_TEST(nothing_reaches_or_leaves_a_paused_process)
+static void nothing_reaches_or_leaves_a_paused_process(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.pause"), 1, 1);
@@ -482,8 +510,9 @@ UNIT_TEST(nothing_reaches_or_leaves_a_paused_process)
     toy_close(&toy);
 }
 
-UNIT_TEST(heal_ends_a_pause_and_what_it_held_back_goes_on)
+static void heal_ends_a_pause_and_what_it_held_back_goes_on(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.pause"), 1, 3);
@@ -508,8 +537,9 @@ UNIT_TEST(heal_ends_a_pause_and_what_it_held_back_goes_on)
     toy_close(&toy);
 }
 
-UNIT_TEST(a_process_that_dies_while_paused_sends_nothing)
+static void a_process_that_dies_while_paused_sends_nothing(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy_pin(&toy, toy_link_site("link.pause"), 0, 1);
@@ -524,8 +554,9 @@ UNIT_TEST(a_process_that_dies_while_paused_sends_nothing)
     toy_close(&toy);
 }
 
-UNIT_TEST(an_absolute_deadline_that_has_passed_is_dropped_without_any_pause)
+static void an_absolute_deadline_that_has_passed_is_dropped_without_any_pause(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add_by(&toy, 1, 1, 5, 0);
@@ -539,8 +570,9 @@ UNIT_TEST(an_absolute_deadline_that_has_passed_is_dropped_without_any_pause)
 
 /* --- senders ----------------------------------------------------------------------------------- */
 
-UNIT_TEST(effects_of_a_forgotten_sender_land_and_its_answers_are_dropped)
+static void effects_of_a_forgotten_sender_land_and_its_answers_are_dropped(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, 1, SECONDS(10));
@@ -557,8 +589,9 @@ UNIT_TEST(effects_of_a_forgotten_sender_land_and_its_answers_are_dropped)
     toy_close(&toy);
 }
 
-UNIT_TEST(forgetting_drops_an_answer_that_is_on_its_way)
+static void forgetting_drops_an_answer_that_is_on_its_way(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, 1, SECONDS(10));
@@ -573,8 +606,9 @@ UNIT_TEST(forgetting_drops_an_answer_that_is_on_its_way)
     toy_close(&toy);
 }
 
-UNIT_TEST(a_cancelled_call_may_take_effect_but_is_never_answered)
+static void a_cancelled_call_may_take_effect_but_is_never_answered(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     (void)toy_add(&toy, 1, 1, 1, SECONDS(10));
@@ -600,8 +634,9 @@ static void send_again(struct toy *toy, const struct link_answer *answer)
     }
 }
 
-UNIT_TEST(the_receiver_may_send_and_forget)
+static void the_receiver_may_send_and_forget(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     toy.on_answer = send_again;
@@ -612,8 +647,9 @@ UNIT_TEST(the_receiver_may_send_and_forget)
     toy_close(&toy);
 }
 
-UNIT_TEST(many_senders_keep_their_calls_apart)
+static void many_senders_keep_their_calls_apart(void **state)
 {
+    (void)state;
     struct toy toy;
     open_default(&toy);
     for (uint32_t i = 0; i < 60; i++) {
@@ -632,8 +668,9 @@ UNIT_TEST(many_senders_keep_their_calls_apart)
 
 /* --- servers ----------------------------------------------------------------------------------- */
 
-UNIT_TEST(requests_queue_for_the_servers_of_a_service)
+static void requests_queue_for_the_servers_of_a_service(void **state)
 {
+    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){
@@ -652,8 +689,9 @@ UNIT_TEST(requests_queue_for_the_servers_of_a_service)
     toy_close(&toy);
 }
 
-UNIT_TEST(what_waits_past_the_bound_of_late_effects_never_takes_effect)
+static void what_waits_past_the_bound_of_late_effects_never_takes_effect(void **state)
 {
+    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){
@@ -673,8 +711,9 @@ UNIT_TEST(what_waits_past_the_bound_of_late_effects_never_takes_effect)
 }
 
 /* Goal: the bound is for what its caller has given up; who still waits gets an answer. */
-UNIT_TEST(what_waits_within_its_deadline_is_answered_whatever_the_bound)
+static void what_waits_within_its_deadline_is_answered_whatever_the_bound(void **state)
 {
+    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){.latency_least = LEG,
@@ -697,8 +736,9 @@ UNIT_TEST(what_waits_within_its_deadline_is_answered_whatever_the_bound)
 
 /* Goal: where service times differ, each request takes one of them, the same in each run of a scenario,
  * and another seed deals them out otherwise. Method: requests that never wait for one another. */
-UNIT_TEST(service_times_are_dealt_out_by_the_seed)
+static void service_times_are_dealt_out_by_the_seed(void **state)
 {
+    (void)state;
     nanos taken[3][32];
     for (uint32_t round = 0; round < 3; round++) {
         struct toy toy;
@@ -731,8 +771,9 @@ UNIT_TEST(service_times_are_dealt_out_by_the_seed)
     assert_memory_not_equal(taken[0], taken[2], sizeof(taken[0]));
 }
 
-UNIT_TEST(without_a_limit_service_time_only_delays)
+static void without_a_limit_service_time_only_delays(void **state)
 {
+    (void)state;
     struct toy toy;
     toy_open(&toy,
              &(struct link_options){.latency_least = LEG, .service_time = SECONDS(4)},
@@ -782,8 +823,9 @@ static uint64_t seeded_digest(uint64_t seed, uint8_t fill, uint32_t *draws)
     return digest;
 }
 
-UNIT_TEST(one_seed_gives_one_trace_whatever_was_in_memory)
+static void one_seed_gives_one_trace_whatever_was_in_memory(void **state)
 {
+    (void)state;
     uint32_t deviations = 0;
     for (uint64_t seed = 0; seed < 100; seed++) {
         uint32_t draws[2];
@@ -797,8 +839,9 @@ UNIT_TEST(one_seed_gives_one_trace_whatever_was_in_memory)
 
 /* Goal: a sender that brings tables of its own, as a plugin does, is served like one that shares the
  * model's. Method: copies of the tables at other addresses; the answer names the sender's. */
-UNIT_TEST(tables_of_the_senders_own_are_known_by_name)
+static void tables_of_the_senders_own_are_known_by_name(void **state)
 {
+    (void)state;
     struct toy toy;
     struct port_service service = *toy_type.service;
     struct port_method method = toy_add_method;
@@ -826,8 +869,9 @@ static void take(const struct toy *toy, struct port_envelope envelope, bool want
 }
 
 /* Goal: an envelope that no service could take is told apart before it is sent. */
-UNIT_TEST(an_envelope_that_no_service_could_take_is_known)
+static void an_envelope_that_no_service_could_take_is_known(void **state)
 {
+    (void)state;
     struct toy toy;
     const struct toy_add add = {.amount = 5};
     const struct port_method *unary = &toy_add_method;
@@ -860,11 +904,58 @@ UNIT_TEST(an_envelope_that_no_service_could_take_is_known)
     toy_close(&toy);
 }
 
-UNIT_TEST(marks_tell_what_was_reached)
+static void marks_tell_what_was_reached(void **state)
 {
+    (void)state;
     struct toy toy;
     run_fate(&toy, TOY_ANSWER_LOST);
     assert_true(marks_has(&toy.world->marks, MARK_LINK_ANSWER_LOST));
     assert_false(marks_has(&toy.world->marks, MARK_LINK_REQUEST_LOST));
     toy_close(&toy);
 }
+
+TEST_MAIN(link,
+          TEST(a_delivered_call_takes_effect_after_one_leg_and_answers_after_two),
+          TEST(a_call_is_noted_with_its_method_value_identity_deadline_and_wall_clock),
+          TEST(a_lost_request_has_no_effect_and_is_unknown_at_its_deadline),
+          TEST(a_lost_answer_leaves_the_effect_and_is_unknown_at_its_deadline),
+          TEST(a_refused_call_has_no_effect_and_its_code_decides_what_the_caller_knows),
+          TEST(an_ambiguous_code_comes_after_the_effect),
+          TEST(a_duplicated_call_takes_effect_twice_and_is_answered_once),
+          TEST(a_payload_in_a_block_is_handed_on_and_its_block_is_given_back),
+          TEST(a_wrapped_refusal_hides_its_code_behind_an_outer_cause),
+          TEST(an_outer_cause_may_leave_open_what_the_inner_one_settles),
+          TEST(an_outage_hits_further_calls_of_any_sender_without_a_draw),
+          TEST(heal_ends_an_outage),
+          TEST(a_definite_error_of_the_model_carries_its_detail),
+          TEST(an_ambiguous_code_of_the_model_is_unknown_to_the_caller),
+          TEST(an_answer_that_takes_longer_than_the_deadline_is_a_timeout_after_the_effect),
+          TEST(a_call_without_a_reply_times_out),
+          TEST(a_deadline_shorter_than_a_leg_times_out_before_the_effect),
+          TEST(a_call_without_a_deadline_has_the_default_one),
+          TEST(latency_classes_delay_the_effect),
+          TEST(an_arrival_just_before_the_deadline_is_answered_too_late),
+          TEST(a_late_effect_lands_within_its_bound),
+          TEST(classes_of_late_effects_that_fall_together_are_not_offered),
+          TEST(heal_lands_late_effects_at_once_in_order_of_sending),
+          TEST(a_paused_request_with_an_absolute_deadline_expires_for_certain),
+          TEST(a_short_pause_lets_an_absolute_deadline_hold),
+          TEST(a_relative_deadline_starts_when_a_paused_request_leaves),
+          TEST(nothing_reaches_or_leaves_a_paused_process),
+          TEST(heal_ends_a_pause_and_what_it_held_back_goes_on),
+          TEST(a_process_that_dies_while_paused_sends_nothing),
+          TEST(an_absolute_deadline_that_has_passed_is_dropped_without_any_pause),
+          TEST(effects_of_a_forgotten_sender_land_and_its_answers_are_dropped),
+          TEST(forgetting_drops_an_answer_that_is_on_its_way),
+          TEST(a_cancelled_call_may_take_effect_but_is_never_answered),
+          TEST(the_receiver_may_send_and_forget),
+          TEST(many_senders_keep_their_calls_apart),
+          TEST(requests_queue_for_the_servers_of_a_service),
+          TEST(what_waits_past_the_bound_of_late_effects_never_takes_effect),
+          TEST(what_waits_within_its_deadline_is_answered_whatever_the_bound),
+          TEST(service_times_are_dealt_out_by_the_seed),
+          TEST(without_a_limit_service_time_only_delays),
+          TEST(one_seed_gives_one_trace_whatever_was_in_memory),
+          TEST(tables_of_the_senders_own_are_known_by_name),
+          TEST(an_envelope_that_no_service_could_take_is_known),
+          TEST(marks_tell_what_was_reached))

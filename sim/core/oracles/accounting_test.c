@@ -24,8 +24,9 @@ static void expect(const struct kit *kit, record_id record, const char *words)
 
 /* Goal: negative control: accepted, skipped, failed at once and after acceptance, and all of it once
  * more by another attempt. */
-UNIT_TEST(every_lawful_outcome_is_fine)
+static void every_lawful_outcome_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     for (uint32_t life = 0; life < 2; life++) {
@@ -47,8 +48,9 @@ UNIT_TEST(every_lawful_outcome_is_fine)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(a_second_outcome_is_a_violation)
+static void a_second_outcome_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 1);
@@ -56,8 +58,9 @@ UNIT_TEST(a_second_outcome_is_a_violation)
     expect(&kit, 1, "acknowledged twice");
 }
 
-UNIT_TEST(a_drop_without_a_failure_is_a_violation)
+static void a_drop_without_a_failure_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 1);
@@ -65,8 +68,9 @@ UNIT_TEST(a_drop_without_a_failure_is_a_violation)
     expect(&kit, 1, "had not failed");
 }
 
-UNIT_TEST(an_outcome_without_a_hand_over_is_a_violation)
+static void an_outcome_without_a_hand_over_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 1);
@@ -75,8 +79,9 @@ UNIT_TEST(an_outcome_without_a_hand_over_is_a_violation)
     expect(&kit, 1, "never received it");
 }
 
-UNIT_TEST(handed_over_twice_is_a_violation)
+static void handed_over_twice_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 1);
@@ -85,8 +90,9 @@ UNIT_TEST(handed_over_twice_is_a_violation)
 }
 
 /* Goal: mutant m-ct-08: an outage is taken for bad content. */
-UNIT_TEST(a_sound_record_must_not_reach_the_policy)
+static void a_sound_record_must_not_reach_the_policy(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 1);
@@ -95,8 +101,9 @@ UNIT_TEST(a_sound_record_must_not_reach_the_policy)
 }
 
 /* Goal: a poisoned record may reach the policy for its own defect only. */
-UNIT_TEST(a_failure_that_is_none_of_content_must_not_reach_the_policy)
+static void a_failure_that_is_none_of_content_must_not_reach_the_policy(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 3, 3);
@@ -105,16 +112,18 @@ UNIT_TEST(a_failure_that_is_none_of_content_must_not_reach_the_policy)
 }
 
 /* Goal: mutant m-ct-18. */
-UNIT_TEST(nothing_to_write_must_not_be_accepted)
+static void nothing_to_write_must_not_be_accepted(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 2, 2);
     expect(&kit, 2, "serializer skipped it");
 }
 
-UNIT_TEST(a_value_must_not_be_skipped)
+static void a_value_must_not_be_skipped(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 1);
@@ -122,8 +131,9 @@ UNIT_TEST(a_value_must_not_be_skipped)
     expect(&kit, 1, "returned a value");
 }
 
-UNIT_TEST(a_covered_record_needs_an_outcome)
+static void a_covered_record_needs_an_outcome(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 1);
@@ -131,16 +141,18 @@ UNIT_TEST(a_covered_record_needs_an_outcome)
     expect(&kit, 1, "had acknowledged it");
 }
 
-UNIT_TEST(a_covered_record_must_have_been_handed_over)
+static void a_covered_record_must_have_been_handed_over(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, NULL);
     expect(&kit, 1, "never reached a writer");
 }
 
-UNIT_TEST(with_the_policy_is_no_outcome)
+static void with_the_policy_is_no_outcome(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 4);
@@ -153,8 +165,9 @@ UNIT_TEST(with_the_policy_is_no_outcome)
     expect(&kit, 4, "had acknowledged it");
 }
 
-UNIT_TEST(skipped_and_stored_is_a_violation)
+static void skipped_and_stored_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 2);
@@ -164,8 +177,9 @@ UNIT_TEST(skipped_and_stored_is_a_violation)
 }
 
 /* Goal: what a replaced attempt still says is of no timeline. */
-UNIT_TEST(a_replaced_attempt_is_not_judged)
+static void a_replaced_attempt_is_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 1);
@@ -176,8 +190,9 @@ UNIT_TEST(a_replaced_attempt_is_not_judged)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(an_extractor_failure_needs_a_record_that_it_fails_on)
+static void an_extractor_failure_needs_a_record_that_it_fails_on(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.records[4].traits = RECORD_POISON_EXTRACTOR;
@@ -190,8 +205,9 @@ UNIT_TEST(an_extractor_failure_needs_a_record_that_it_fails_on)
 }
 
 /* Goal: a serializer that is no function of its record fails when the record comes again, never before. */
-UNIT_TEST(a_serializer_may_fail_on_what_comes_again)
+static void a_serializer_may_fail_on_what_comes_again(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.records[4].traits = RECORD_POISON_AGAIN;
@@ -208,8 +224,9 @@ UNIT_TEST(a_serializer_may_fail_on_what_comes_again)
 }
 
 /* Goal: no way back from an outcome. */
-UNIT_TEST(a_failed_record_is_not_accepted_later)
+static void a_failed_record_is_not_accepted_later(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 3);
@@ -218,8 +235,9 @@ UNIT_TEST(a_failed_record_is_not_accepted_later)
     expect(&kit, 3, "acknowledged twice");
 }
 
-UNIT_TEST(a_skipped_record_is_not_dropped_later)
+static void a_skipped_record_is_not_dropped_later(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 2);
@@ -229,8 +247,9 @@ UNIT_TEST(a_skipped_record_is_not_dropped_later)
 }
 
 /* Goal: what a replaced attempt is still handed, and says, changes nothing for its successor. */
-UNIT_TEST(a_replaced_attempt_changes_nothing)
+static void a_replaced_attempt_changes_nothing(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_restart(&kit, 0);
@@ -245,8 +264,9 @@ UNIT_TEST(a_replaced_attempt_changes_nothing)
 
 /* Goal: content does not tell which of equal payloads was stored, and an unfinished run owes no
  * account. */
-UNIT_TEST(skipped_and_stored_is_judged_where_it_can_be)
+static void skipped_and_stored_is_judged_where_it_can_be(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD, 2);
@@ -264,8 +284,9 @@ UNIT_TEST(skipped_and_stored_is_judged_where_it_can_be)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(the_last_record_is_judged_at_the_end)
+static void the_last_record_is_judged_at_the_end(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.records[KIT_RECORDS - 1].traits = RECORD_SKIPPED;
@@ -274,3 +295,26 @@ UNIT_TEST(the_last_record_is_judged_at_the_end)
     kit_deliver(&kit, KIT_RECORDS, 0, 12);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_accounting,
+          TEST(every_lawful_outcome_is_fine),
+          TEST(a_second_outcome_is_a_violation),
+          TEST(a_drop_without_a_failure_is_a_violation),
+          TEST(an_outcome_without_a_hand_over_is_a_violation),
+          TEST(handed_over_twice_is_a_violation),
+          TEST(a_sound_record_must_not_reach_the_policy),
+          TEST(a_failure_that_is_none_of_content_must_not_reach_the_policy),
+          TEST(nothing_to_write_must_not_be_accepted),
+          TEST(a_value_must_not_be_skipped),
+          TEST(a_covered_record_needs_an_outcome),
+          TEST(a_covered_record_must_have_been_handed_over),
+          TEST(with_the_policy_is_no_outcome),
+          TEST(skipped_and_stored_is_a_violation),
+          TEST(a_replaced_attempt_is_not_judged),
+          TEST(an_extractor_failure_needs_a_record_that_it_fails_on),
+          cmocka_unit_test(a_serializer_may_fail_on_what_comes_again),
+          TEST(a_failed_record_is_not_accepted_later),
+          TEST(a_skipped_record_is_not_dropped_later),
+          TEST(a_replaced_attempt_changes_nothing),
+          TEST(skipped_and_stored_is_judged_where_it_can_be),
+          TEST(the_last_record_is_judged_at_the_end))

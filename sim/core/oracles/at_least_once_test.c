@@ -12,8 +12,9 @@ static void prepare(struct kit *kit, bool staged)
     kit_start(kit);
 }
 
-UNIT_TEST(covered_records_with_effects_are_kept)
+static void covered_records_with_effects_are_kept(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_accept(&kit, 1, 2);
@@ -24,8 +25,9 @@ UNIT_TEST(covered_records_with_effects_are_kept)
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_OK);
 }
 
-UNIT_TEST(a_covered_record_without_an_effect_is_lost)
+static void a_covered_record_without_an_effect_is_lost(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_accept(&kit, 1, 2);
@@ -55,8 +57,9 @@ static void prepare_stored_row(struct kit *kit)
     kit_checkpoint(kit, 1, NULL);
 }
 
-UNIT_TEST(a_record_that_a_real_client_deletes_is_lost)
+static void a_record_that_a_real_client_deletes_is_lost(void **state)
 {
+    (void)state;
     struct kit kit;
     for (int is_like_a_write = 0; is_like_a_write <= 1; is_like_a_write++) {
         prepare_stored_row(&kit);
@@ -66,8 +69,9 @@ UNIT_TEST(a_record_that_a_real_client_deletes_is_lost)
     }
 }
 
-UNIT_TEST(a_deleted_record_may_come_back_or_have_another_copy)
+static void a_deleted_record_may_come_back_or_have_another_copy(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_stored_row(&kit);
     delete_row(&kit, 1, 11, false);
@@ -86,8 +90,9 @@ UNIT_TEST(a_deleted_record_may_come_back_or_have_another_copy)
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_OK);
 }
 
-UNIT_TEST(a_record_that_nothing_covers_is_not_lost)
+static void a_record_that_nothing_covers_is_not_lost(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_accept(&kit, 1, 2);
@@ -95,8 +100,9 @@ UNIT_TEST(a_record_that_nothing_covers_is_not_lost)
 }
 
 /* Goal: without checkpoints, finished work owes all records (EA-1). */
-UNIT_TEST(finished_work_owes_every_record)
+static void finished_work_owes_every_record(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_accept(&kit, 1, KIT_RECORDS);
@@ -108,8 +114,9 @@ UNIT_TEST(finished_work_owes_every_record)
 }
 
 /* Goal: what the policy took care of in the surviving timeline is no loss. */
-UNIT_TEST(dropped_records_are_not_lost)
+static void dropped_records_are_not_lost(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_host(&kit, HOST_RECORD, 1);
@@ -122,8 +129,9 @@ UNIT_TEST(dropped_records_are_not_lost)
 }
 
 /* Goal: mutants m-cs-08, m-cs-10: finalised without an effect, and the job is green or failed. */
-UNIT_TEST(a_finalised_envelope_without_an_effect_is_a_loss)
+static void a_finalised_envelope_without_an_effect_is_a_loss(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_accept(&kit, 1, 1);
@@ -136,8 +144,9 @@ UNIT_TEST(a_finalised_envelope_without_an_effect_is_a_loss)
 }
 
 /* Goal: negative control: an effect of an earlier attempt counts for a finalised envelope. */
-UNIT_TEST(an_envelope_that_was_created_before_is_kept)
+static void an_envelope_that_was_created_before_is_kept(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_accept(&kit, 1, 1);
@@ -153,8 +162,9 @@ UNIT_TEST(an_envelope_that_was_created_before_is_kept)
 }
 
 /* Goal: a job that fails for good has lost its envelopes, unless the scenario grants the excuse. */
-UNIT_TEST(a_failed_job_owes_its_envelopes)
+static void a_failed_job_owes_its_envelopes(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit.facts.stop_reasons = UINT64_C(1) << SINK_REASON_EXPIRED;
@@ -165,8 +175,9 @@ UNIT_TEST(a_failed_job_owes_its_envelopes)
 }
 
 /* Goal: a reader class sees the record, not its creation. */
-UNIT_TEST(effects_are_those_of_the_reader_class)
+static void effects_are_those_of_the_reader_class(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit.facts.reader_class = 2;
@@ -180,8 +191,9 @@ UNIT_TEST(effects_are_those_of_the_reader_class)
 }
 
 /* Goal: an envelope that was given up before any checkpoint covers its record. */
-UNIT_TEST(a_finalised_envelope_is_owed_even_if_uncovered)
+static void a_finalised_envelope_is_owed_even_if_uncovered(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_accept(&kit, 1, 1);
@@ -190,8 +202,9 @@ UNIT_TEST(a_finalised_envelope_is_owed_even_if_uncovered)
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_replacement_is_an_effect)
+static void a_replacement_is_an_effect(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_accept(&kit, 1, 1);
@@ -201,8 +214,9 @@ UNIT_TEST(a_replacement_is_an_effect)
 }
 
 /* Goal: what another class sees, or what is visible of nothing, is no effect. */
-UNIT_TEST(another_class_is_no_effect)
+static void another_class_is_no_effect(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit.facts.reader_class = 2;
@@ -212,3 +226,19 @@ UNIT_TEST(another_class_is_no_effect)
     kit_checkpoint(&kit, 1, NULL);
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_at_least_once,
+          TEST(covered_records_with_effects_are_kept),
+          TEST(a_covered_record_without_an_effect_is_lost),
+          TEST(a_record_that_a_real_client_deletes_is_lost),
+          TEST(a_deleted_record_may_come_back_or_have_another_copy),
+          TEST(a_record_that_nothing_covers_is_not_lost),
+          TEST(finished_work_owes_every_record),
+          TEST(dropped_records_are_not_lost),
+          TEST(a_finalised_envelope_without_an_effect_is_a_loss),
+          TEST(an_envelope_that_was_created_before_is_kept),
+          TEST(a_failed_job_owes_its_envelopes),
+          TEST(effects_are_those_of_the_reader_class),
+          TEST(a_finalised_envelope_is_owed_even_if_uncovered),
+          TEST(a_replacement_is_an_effect),
+          TEST(another_class_is_no_effect))

@@ -21,8 +21,9 @@ static void show(struct kit *kit, record_id record)
     kit_effect(kit, WORLD_CREATED, record, record, 0);
 }
 
-UNIT_TEST(parts_that_come_in_one_event_are_together)
+static void parts_that_come_in_one_event_are_together(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_effect(&kit, WORLD_CREATED, 1, 1, 0);
@@ -35,8 +36,9 @@ UNIT_TEST(parts_that_come_in_one_event_are_together)
 }
 
 /* Goal: no time has to pass between the two for a reader to come between them. */
-UNIT_TEST(a_part_that_comes_later_is_a_violation)
+static void a_part_that_comes_later_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     show(&kit, 1);
@@ -47,8 +49,9 @@ UNIT_TEST(a_part_that_comes_later_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject_kind, SUBJECT_CHECKPOINT);
 }
 
-UNIT_TEST(two_commits_are_two)
+static void two_commits_are_two(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     show(&kit, 1);
@@ -56,8 +59,9 @@ UNIT_TEST(two_commits_are_two)
     assert_int_equal(kit_end(&kit, RUN_END_FAILED), VERDICT_OK);
 }
 
-UNIT_TEST(a_part_that_is_seen_again_is_no_other)
+static void a_part_that_is_seen_again_is_no_other(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     show(&kit, 1);
@@ -65,11 +69,19 @@ UNIT_TEST(a_part_that_is_seen_again_is_no_other)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(what_no_checkpoint_covers_is_no_part)
+static void what_no_checkpoint_covers_is_no_part(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     show(&kit, 5);
     show(&kit, 6);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_atomic_visibility,
+          TEST(parts_that_come_in_one_event_are_together),
+          TEST(a_part_that_comes_later_is_a_violation),
+          TEST(two_commits_are_two),
+          TEST(a_part_that_is_seen_again_is_no_other),
+          TEST(what_no_checkpoint_covers_is_no_part))

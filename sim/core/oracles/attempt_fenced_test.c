@@ -15,8 +15,9 @@ static void end_half(struct kit *kit, enum journal_kind kind)
     (void)kit_note(kit, (struct journal_entry){.kind = (uint8_t)kind, .lane = kit_committer});
 }
 
-UNIT_TEST(a_new_attempt_may_send_where_the_old_one_ended)
+static void a_new_attempt_may_send_where_the_old_one_ended(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_answer(&kit, kit_send(&kit, kit_committer, 1));
@@ -28,8 +29,9 @@ UNIT_TEST(a_new_attempt_may_send_where_the_old_one_ended)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(a_zombie_may_outlive_many_attempts)
+static void a_zombie_may_outlive_many_attempts(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     for (uint32_t restart = 0; restart < 64; restart++) {
@@ -45,8 +47,9 @@ UNIT_TEST(a_zombie_may_outlive_many_attempts)
 }
 
 /* Goal: the end of the successor in its place does not end a replaced attempt that still runs. */
-UNIT_TEST(a_replaced_attempt_that_runs_on_may_send)
+static void a_replaced_attempt_that_runs_on_may_send(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_restart(&kit, 0);
@@ -59,8 +62,9 @@ UNIT_TEST(a_replaced_attempt_that_runs_on_may_send)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(many_attempts_are_told_apart)
+static void many_attempts_are_told_apart(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     for (uint32_t attempt = 0; attempt < 70; attempt++) {
@@ -71,8 +75,9 @@ UNIT_TEST(many_attempts_are_told_apart)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(a_send_after_the_end_is_a_violation)
+static void a_send_after_the_end_is_a_violation(void **state)
 {
+    (void)state;
     const enum journal_kind ends[] = {HOST_CLOSE, HOST_CLOSED, HOST_CRASHED};
     for (size_t index = 0; index < ARRAY_COUNT(ends); index++) {
         struct kit kit;
@@ -86,8 +91,9 @@ UNIT_TEST(a_send_after_the_end_is_a_violation)
 }
 
 /* Goal: the engine drops the send and leaves a note, which must do. */
-UNIT_TEST(a_send_that_the_host_drops_counts)
+static void a_send_that_the_host_drops_counts(void **state)
 {
+    (void)state;
     const enum contract_rule rules[] = {CONTRACT_SEND_AFTER_CLOSE, CONTRACT_SEND_AFTER_CLOSED};
     for (size_t index = 0; index < ARRAY_COUNT(rules); index++) {
         struct kit kit;
@@ -105,8 +111,9 @@ UNIT_TEST(a_send_that_the_host_drops_counts)
     }
 }
 
-UNIT_TEST(a_request_of_an_old_attempt_may_land_late)
+static void a_request_of_an_old_attempt_may_land_late(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t old = kit_send(&kit, kit_committer, 1);
@@ -115,3 +122,12 @@ UNIT_TEST(a_request_of_an_old_attempt_may_land_late)
     kit_effect(&kit, WORLD_CREATED, 1, 1, old);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_attempt_fenced,
+          TEST(a_new_attempt_may_send_where_the_old_one_ended),
+          TEST(a_zombie_may_outlive_many_attempts),
+          TEST(a_replaced_attempt_that_runs_on_may_send),
+          TEST(many_attempts_are_told_apart),
+          TEST(a_send_after_the_end_is_a_violation),
+          TEST(a_send_that_the_host_drops_counts),
+          TEST(a_request_of_an_old_attempt_may_land_late))

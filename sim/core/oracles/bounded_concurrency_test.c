@@ -11,8 +11,9 @@ static void prepare(struct kit *kit)
     kit_start(kit);
 }
 
-UNIT_TEST(as_many_as_the_cap_are_fine)
+static void as_many_as_the_cap_are_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     for (uint32_t round = 0; round < 5; round++) {
@@ -25,8 +26,9 @@ UNIT_TEST(as_many_as_the_cap_are_fine)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(one_more_is_a_violation)
+static void one_more_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     (void)kit_send(&kit, kit_writer, 0);
@@ -38,8 +40,9 @@ UNIT_TEST(one_more_is_a_violation)
 }
 
 /* Goal: a lost attempt's requests do not count for its successor, nor its answers. */
-UNIT_TEST(attempts_are_counted_apart)
+static void attempts_are_counted_apart(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t lost = kit_send(&kit, kit_writer, 0);
@@ -53,8 +56,9 @@ UNIT_TEST(attempts_are_counted_apart)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(the_policy_and_unbounded_sinks_are_not_judged)
+static void the_policy_and_unbounded_sinks_are_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     for (uint32_t count = 0; count < 5; count++) {
@@ -68,3 +72,9 @@ UNIT_TEST(the_policy_and_unbounded_sinks_are_not_judged)
     }
     assert_int_equal(kit_verdict(&kit), VERDICT_NOT_JUDGED);
 }
+
+TEST_MAIN(oracle_bounded_concurrency,
+          TEST(as_many_as_the_cap_are_fine),
+          TEST(one_more_is_a_violation),
+          TEST(attempts_are_counted_apart),
+          TEST(the_policy_and_unbounded_sinks_are_not_judged))

@@ -18,8 +18,9 @@ static enum verdict fail_request_after(struct kit *kit, nanos wait)
     return kit_verdict(kit);
 }
 
-UNIT_TEST(the_wait_counts_from_the_last_call)
+static void the_wait_counts_from_the_last_call(void **state)
 {
+    (void)state;
     struct kit kit;
     start(&kit);
     kit_note(&kit, (struct journal_entry){.kind = HOST_CHECKPOINT_TRIGGERED, .checkpoint = 1});
@@ -29,11 +30,16 @@ UNIT_TEST(the_wait_counts_from_the_last_call)
     assert_int_equal(fail_request_after(&kit, 1), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(retries_that_hold_up_no_checkpoint_may_go_on)
+static void retries_that_hold_up_no_checkpoint_may_go_on(void **state)
 {
+    (void)state;
     struct kit kit;
     start(&kit);
     kit_accept(&kit, 1, 2);
     kit_checkpoint(&kit, 2, NULL);
     assert_int_equal(fail_request_after(&kit, HOURS(5)), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_bounded_wait,
+          TEST(the_wait_counts_from_the_last_call),
+          TEST(retries_that_hold_up_no_checkpoint_may_go_on))

@@ -47,8 +47,9 @@ complete(struct kit *kit, uint32_t covered, const record_id *in_flight, uint64_t
 
 static const record_id none[] = {0};
 
-UNIT_TEST(what_is_overtaken_and_stored_is_fine)
+static void what_is_overtaken_and_stored_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -69,8 +70,9 @@ UNIT_TEST(what_is_overtaken_and_stored_is_fine)
     assert_true(kit_is_marked(&kit, MARK_JUDGE_IN_FLIGHT_RESTORED));
 }
 
-UNIT_TEST(what_is_overtaken_and_not_stored_is_a_violation)
+static void what_is_overtaken_and_not_stored_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -81,8 +83,9 @@ UNIT_TEST(what_is_overtaken_and_not_stored_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
-UNIT_TEST(channel_state_that_a_restore_forgets_is_a_violation)
+static void channel_state_that_a_restore_forgets_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -97,8 +100,9 @@ UNIT_TEST(channel_state_that_a_restore_forgets_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
-UNIT_TEST(a_record_in_the_state_and_in_the_channels_is_a_violation)
+static void a_record_in_the_state_and_in_the_channels_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 3);
@@ -109,8 +113,9 @@ UNIT_TEST(a_record_in_the_state_and_in_the_channels_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
-UNIT_TEST(channel_state_beyond_the_position_is_a_violation)
+static void channel_state_beyond_the_position_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -121,8 +126,9 @@ UNIT_TEST(channel_state_beyond_the_position_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
-UNIT_TEST(restored_channel_state_behind_other_input_is_a_violation)
+static void restored_channel_state_behind_other_input_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -137,8 +143,9 @@ UNIT_TEST(restored_channel_state_behind_other_input_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
-UNIT_TEST(bytes_that_do_not_grow_are_a_violation)
+static void bytes_that_do_not_grow_are_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -150,8 +157,9 @@ UNIT_TEST(bytes_that_do_not_grow_are_a_violation)
 }
 
 /* Goal: what nobody can hand over is not asked for. */
-UNIT_TEST(gone_records_and_own_positions_are_not_judged)
+static void gone_records_and_own_positions_are_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_RECORD_GONE, 1);
@@ -170,3 +178,13 @@ UNIT_TEST(gone_records_and_own_positions_are_not_judged)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
     assert_int_equal(kit_finding(&kit)->subject, 2);
 }
+
+TEST_MAIN(oracle_channel_state,
+          TEST(what_is_overtaken_and_stored_is_fine),
+          TEST(what_is_overtaken_and_not_stored_is_a_violation),
+          TEST(channel_state_that_a_restore_forgets_is_a_violation),
+          TEST(a_record_in_the_state_and_in_the_channels_is_a_violation),
+          TEST(channel_state_beyond_the_position_is_a_violation),
+          TEST(restored_channel_state_behind_other_input_is_a_violation),
+          TEST(bytes_that_do_not_grow_are_a_violation),
+          TEST(gone_records_and_own_positions_are_not_judged))

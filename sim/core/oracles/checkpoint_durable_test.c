@@ -11,8 +11,9 @@ static void prepare(struct kit *kit, bool staged)
 }
 
 /* Goal: an effect before the completion is enough, from any attempt, even if it has gone since. */
-UNIT_TEST(acknowledged_records_are_durable)
+static void acknowledged_records_are_durable(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_start(&kit);
@@ -27,8 +28,9 @@ UNIT_TEST(acknowledged_records_are_durable)
 }
 
 /* Goal: mutant m-ct-01: a parked retry is left behind, and the effect comes after the completion. */
-UNIT_TEST(a_record_that_is_stored_later_is_not_durable)
+static void a_record_that_is_stored_later_is_not_durable(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_start(&kit);
@@ -42,8 +44,9 @@ UNIT_TEST(a_record_that_is_stored_later_is_not_durable)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(skipped_and_dropped_records_are_not_owed)
+static void skipped_and_dropped_records_are_not_owed(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_start(&kit);
@@ -57,8 +60,9 @@ UNIT_TEST(skipped_and_dropped_records_are_not_owed)
 }
 
 /* Goal: with the policy is not taken care of by it. */
-UNIT_TEST(a_failed_record_that_is_not_dropped_yet_is_owed)
+static void a_failed_record_that_is_not_dropped_yet_is_owed(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_start(&kit);
@@ -68,8 +72,9 @@ UNIT_TEST(a_failed_record_that_is_not_dropped_yet_is_owed)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_record_beyond_the_checkpoint_is_not_owed)
+static void a_record_beyond_the_checkpoint_is_not_owed(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_start(&kit);
@@ -80,8 +85,9 @@ UNIT_TEST(a_record_beyond_the_checkpoint_is_not_owed)
 }
 
 /* Goal: negative control ST-1: a staged sink has no effect yet, and holds the envelope. */
-UNIT_TEST(an_envelope_in_the_checkpoint_is_durable)
+static void an_envelope_in_the_checkpoint_is_durable(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_start(&kit);
@@ -92,8 +98,9 @@ UNIT_TEST(an_envelope_in_the_checkpoint_is_durable)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(an_envelope_missing_from_the_checkpoint_is_not_durable)
+static void an_envelope_missing_from_the_checkpoint_is_not_durable(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_start(&kit);
@@ -106,8 +113,9 @@ UNIT_TEST(an_envelope_missing_from_the_checkpoint_is_not_durable)
 }
 
 /* Goal: an envelope in an older checkpoint only is lost with it; the new one must hold it. */
-UNIT_TEST(an_older_checkpoint_does_not_make_a_later_one_durable)
+static void an_older_checkpoint_does_not_make_a_later_one_durable(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_start(&kit);
@@ -121,8 +129,9 @@ UNIT_TEST(an_older_checkpoint_does_not_make_a_later_one_durable)
 
 /* Goal: an envelope may stage several records, and one must for each cut. Method: it is held twice, and the
  * second time nothing was staged for what is covered newly. */
-UNIT_TEST(an_envelope_of_several_records_holds_those_of_its_cut)
+static void an_envelope_of_several_records_holds_those_of_its_cut(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_start(&kit);
@@ -136,8 +145,9 @@ UNIT_TEST(an_envelope_of_several_records_holds_those_of_its_cut)
     assert_int_equal(kit_finding(&kit)->subject, 3);
 }
 
-UNIT_TEST(a_record_that_overtook_the_barrier_is_in_the_earlier_committable)
+static void a_record_that_overtook_the_barrier_is_in_the_earlier_committable(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_start(&kit);
@@ -148,8 +158,9 @@ UNIT_TEST(a_record_that_overtook_the_barrier_is_in_the_earlier_committable)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(a_replayed_record_of_a_committed_batch_may_appear_later)
+static void a_replayed_record_of_a_committed_batch_may_appear_later(void **state)
 {
+    (void)state;
     for (uint32_t appears = 0; appears < 2; appears++) {
         struct kit kit;
         prepare(&kit, true);
@@ -168,8 +179,9 @@ UNIT_TEST(a_replayed_record_of_a_committed_batch_may_appear_later)
 }
 
 /* Goal: equal payloads are counted: the service's content does not say which of them it holds. */
-UNIT_TEST(equal_payloads_are_counted)
+static void equal_payloads_are_counted(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit.log.equal_payloads = true;
@@ -184,8 +196,9 @@ UNIT_TEST(equal_payloads_are_counted)
 }
 
 /* Goal: of two equal payloads one was skipped, so one effect is enough. */
-UNIT_TEST(a_skipped_one_of_equal_payload_is_not_owed)
+static void a_skipped_one_of_equal_payload_is_not_owed(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit.log.equal_payloads = true;
@@ -198,3 +211,18 @@ UNIT_TEST(a_skipped_one_of_equal_payload_is_not_owed)
     kit_checkpoint(&kit, 2, NULL);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_checkpoint_durable,
+          TEST(acknowledged_records_are_durable),
+          TEST(a_record_that_is_stored_later_is_not_durable),
+          TEST(skipped_and_dropped_records_are_not_owed),
+          TEST(a_failed_record_that_is_not_dropped_yet_is_owed),
+          TEST(a_record_beyond_the_checkpoint_is_not_owed),
+          TEST(an_envelope_in_the_checkpoint_is_durable),
+          TEST(an_envelope_missing_from_the_checkpoint_is_not_durable),
+          TEST(an_older_checkpoint_does_not_make_a_later_one_durable),
+          TEST(an_envelope_of_several_records_holds_those_of_its_cut),
+          TEST(a_record_that_overtook_the_barrier_is_in_the_earlier_committable),
+          TEST(a_replayed_record_of_a_committed_batch_may_appear_later),
+          TEST(equal_payloads_are_counted),
+          TEST(a_skipped_one_of_equal_payload_is_not_owed))

@@ -4,8 +4,9 @@
 #include "sim/core/ledger/oracle_testkit.h"
 #include "sinks/base/test.h"
 
-UNIT_TEST(a_broken_rule_is_a_violation)
+static void a_broken_rule_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_contract);
     kit_start(&kit);
@@ -20,8 +21,9 @@ UNIT_TEST(a_broken_rule_is_a_violation)
 }
 
 /* Goal: memory that is still out shows when the run is disposed of, after its end. */
-UNIT_TEST(a_leak_after_the_end_is_a_violation)
+static void a_leak_after_the_end_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_contract);
     kit_start(&kit);
@@ -30,8 +32,9 @@ UNIT_TEST(a_leak_after_the_end_is_a_violation)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(only_a_hosted_sink_may_write_at_the_snapshot_after_the_end)
+static void only_a_hosted_sink_may_write_at_the_snapshot_after_the_end(void **state)
 {
+    (void)state;
     for (int is_hosted = 0; is_hosted < 2; is_hosted++) {
         struct kit kit;
         kit_init(&kit, &oracle_contract);
@@ -44,3 +47,8 @@ UNIT_TEST(only_a_hosted_sink_may_write_at_the_snapshot_after_the_end)
         assert_int_equal(kit_verdict(&kit), is_hosted ? VERDICT_OK : VERDICT_VIOLATION);
     }
 }
+
+TEST_MAIN(oracle_contract,
+          TEST(only_a_hosted_sink_may_write_at_the_snapshot_after_the_end),
+          TEST(a_broken_rule_is_a_violation),
+          TEST(a_leak_after_the_end_is_a_violation))

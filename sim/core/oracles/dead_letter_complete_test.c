@@ -14,8 +14,9 @@ static void prepare(struct kit *kit)
     kit_fail_record(kit, 1, SINK_REASON_REJECTED);
 }
 
-UNIT_TEST(a_letter_before_the_completion_is_fine)
+static void a_letter_before_the_completion_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_letter(&kit, 1);
@@ -26,8 +27,9 @@ UNIT_TEST(a_letter_before_the_completion_is_fine)
 }
 
 /* Goal: mutant m-ct-11: the letter comes after the completion. */
-UNIT_TEST(a_letter_after_the_completion_is_too_late)
+static void a_letter_after_the_completion_is_too_late(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_DROPPED, 1);
@@ -37,16 +39,18 @@ UNIT_TEST(a_letter_after_the_completion_is_too_late)
     assert_int_equal(kit_finding(&kit)->subject, 1);
 }
 
-UNIT_TEST(a_failed_record_needs_its_letter_before_it_is_dropped)
+static void a_failed_record_needs_its_letter_before_it_is_dropped(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, NULL);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_letter_of_another_record_does_not_count)
+static void a_letter_of_another_record_does_not_count(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_letter(&kit, 2);
@@ -55,8 +59,9 @@ UNIT_TEST(a_letter_of_another_record_does_not_count)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(an_uncovered_record_needs_no_letter)
+static void an_uncovered_record_needs_no_letter(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_DROPPED, 1);
@@ -65,8 +70,9 @@ UNIT_TEST(an_uncovered_record_needs_no_letter)
 }
 
 /* Goal: the record was rolled back and is stored by the surviving timeline. */
-UNIT_TEST(a_record_that_survives_otherwise_needs_no_letter)
+static void a_record_that_survives_otherwise_needs_no_letter(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_host(&kit, HOST_DROPPED, 1);
@@ -76,8 +82,9 @@ UNIT_TEST(a_record_that_survives_otherwise_needs_no_letter)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(other_policies_are_not_judged)
+static void other_policies_are_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_dead_letter_complete);
     kit.facts.policy = SINK_POLICY_DROP;
@@ -114,8 +121,9 @@ static enum verdict after_letters(record_id first, record_id second, bool has_ch
     return kit_end(&kit, RUN_END_COMPLETE);
 }
 
-UNIT_TEST(the_bad_records_of_a_real_client_and_no_others_need_a_letter)
+static void the_bad_records_of_a_real_client_and_no_others_need_a_letter(void **state)
 {
+    (void)state;
     assert_int_equal(after_letters(1, 2, false), VERDICT_OK);
     assert_int_equal(after_letters(1, 1, true), VERDICT_OK);
     assert_int_equal(after_letters(1, 1, false), VERDICT_VIOLATION);
@@ -123,8 +131,20 @@ UNIT_TEST(the_bad_records_of_a_real_client_and_no_others_need_a_letter)
     assert_int_equal(after_letters(1, 3, true), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_letter_that_names_no_record_stands_for_one)
+static void a_letter_that_names_no_record_stands_for_one(void **state)
 {
+    (void)state;
     assert_int_equal(after_letters(0, 2, false), VERDICT_OK);
     assert_int_equal(after_letters(0, 0, false), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_dead_letter_complete,
+          TEST(the_bad_records_of_a_real_client_and_no_others_need_a_letter),
+          TEST(a_letter_that_names_no_record_stands_for_one),
+          TEST(a_letter_before_the_completion_is_fine),
+          TEST(a_letter_after_the_completion_is_too_late),
+          TEST(a_failed_record_needs_its_letter_before_it_is_dropped),
+          TEST(a_letter_of_another_record_does_not_count),
+          TEST(an_uncovered_record_needs_no_letter),
+          TEST(a_record_that_survives_otherwise_needs_no_letter),
+          TEST(other_policies_are_not_judged))

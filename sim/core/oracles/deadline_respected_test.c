@@ -36,8 +36,9 @@ static void send_with(struct kit *kit, int64_t skew, nanos deadline)
                    });
 }
 
-UNIT_TEST(before_the_deadline_is_fine)
+static void before_the_deadline_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(100) - 1);
@@ -45,8 +46,9 @@ UNIT_TEST(before_the_deadline_is_fine)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(at_the_deadline_is_too_late)
+static void at_the_deadline_is_too_late(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(100));
@@ -56,8 +58,9 @@ UNIT_TEST(at_the_deadline_is_too_late)
 }
 
 /* Goal: negative control: a clock that is behind within the allowance. */
-UNIT_TEST(a_slow_clock_within_the_allowance_is_fine)
+static void a_slow_clock_within_the_allowance_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(110) - 1);
@@ -65,8 +68,9 @@ UNIT_TEST(a_slow_clock_within_the_allowance_is_fine)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(a_slow_clock_beyond_the_allowance_is_too_late)
+static void a_slow_clock_beyond_the_allowance_is_too_late(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(110));
@@ -76,8 +80,9 @@ UNIT_TEST(a_slow_clock_beyond_the_allowance_is_too_late)
 
 /* Goal: mutant m-cs-04: what counts is the staging that the journal saw; a refreshed deadline in the
  * state would need other bytes, and a looser one in the sink does not show here at all. */
-UNIT_TEST(a_restore_does_not_refresh_the_origin)
+static void a_restore_does_not_refresh_the_origin(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(105));
@@ -89,8 +94,9 @@ UNIT_TEST(a_restore_does_not_refresh_the_origin)
 }
 
 /* Goal: mutant m-cs-07: checked in time, paused, and the relative deadline starts after the pause. */
-UNIT_TEST(a_pause_with_a_relative_deadline_is_too_late)
+static void a_pause_with_a_relative_deadline_is_too_late(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(99));
@@ -100,8 +106,9 @@ UNIT_TEST(a_pause_with_a_relative_deadline_is_too_late)
 }
 
 /* Goal: negative control: the client drops it, for its absolute deadline passed during the pause. */
-UNIT_TEST(a_pause_past_an_absolute_deadline_is_fine)
+static void a_pause_past_an_absolute_deadline_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(99));
@@ -111,8 +118,9 @@ UNIT_TEST(a_pause_past_an_absolute_deadline_is_fine)
 }
 
 /* Goal: a request whose own deadline lies beyond retention may land after it, pause or not. */
-UNIT_TEST(a_request_that_may_land_too_late_is_a_violation)
+static void a_request_that_may_land_too_late_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(99));
@@ -121,8 +129,9 @@ UNIT_TEST(a_request_that_may_land_too_late_is_a_violation)
 }
 
 /* Goal: create-anyway is another claim's. */
-UNIT_TEST(a_policy_that_sends_anyway_is_not_judged)
+static void a_policy_that_sends_anyway_is_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_deadline_respected);
     kit.facts.staged = true;
@@ -133,8 +142,9 @@ UNIT_TEST(a_policy_that_sends_anyway_is_not_judged)
     assert_int_equal(kit_verdict(&kit), VERDICT_NOT_JUDGED);
 }
 
-UNIT_TEST(requests_without_an_envelope_are_not_judged)
+static void requests_without_an_envelope_are_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(500));
@@ -143,8 +153,9 @@ UNIT_TEST(requests_without_an_envelope_are_not_judged)
 }
 
 /* Goal: the true bound of the check stands by itself: a request without a deadline of its own. */
-UNIT_TEST(the_true_bound_is_exact)
+static void the_true_bound_is_exact(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(110) - 1);
@@ -156,8 +167,9 @@ UNIT_TEST(the_true_bound_is_exact)
 }
 
 /* Goal: a pause may add less than the request timeout. */
-UNIT_TEST(the_bound_of_leaving_is_exact)
+static void the_bound_of_leaving_is_exact(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(99));
@@ -170,8 +182,9 @@ UNIT_TEST(the_bound_of_leaving_is_exact)
 }
 
 /* Goal: negative control: the deadline passes at the very end of the pause. */
-UNIT_TEST(a_pause_up_to_an_absolute_deadline_is_fine)
+static void a_pause_up_to_an_absolute_deadline_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(99));
@@ -180,8 +193,9 @@ UNIT_TEST(a_pause_up_to_an_absolute_deadline_is_fine)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(the_bound_of_landing_is_exact)
+static void the_bound_of_landing_is_exact(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_wait(&kit, SECONDS(99));
@@ -193,8 +207,9 @@ UNIT_TEST(the_bound_of_landing_is_exact)
 }
 
 /* Goal: what the scenario does not know is not judged: no request timeout, no window. */
-UNIT_TEST(unknown_bounds_are_not_judged)
+static void unknown_bounds_are_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.request_timeout = 0;
@@ -205,3 +220,20 @@ UNIT_TEST(unknown_bounds_are_not_judged)
     send_with(&kit, 0, SECONDS(500));
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_deadline_respected,
+          TEST(before_the_deadline_is_fine),
+          TEST(at_the_deadline_is_too_late),
+          TEST(a_slow_clock_within_the_allowance_is_fine),
+          TEST(a_slow_clock_beyond_the_allowance_is_too_late),
+          TEST(a_restore_does_not_refresh_the_origin),
+          TEST(a_pause_with_a_relative_deadline_is_too_late),
+          TEST(a_pause_past_an_absolute_deadline_is_fine),
+          TEST(a_request_that_may_land_too_late_is_a_violation),
+          TEST(a_policy_that_sends_anyway_is_not_judged),
+          TEST(requests_without_an_envelope_are_not_judged),
+          TEST(the_true_bound_is_exact),
+          TEST(the_bound_of_leaving_is_exact),
+          TEST(a_pause_up_to_an_absolute_deadline_is_fine),
+          TEST(the_bound_of_landing_is_exact),
+          TEST(unknown_bounds_are_not_judged))

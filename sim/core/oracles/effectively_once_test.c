@@ -11,8 +11,9 @@ static void prepare(struct kit *kit)
     kit_accept(kit, 1, 2);
 }
 
-UNIT_TEST(one_creation_each_is_fine)
+static void one_creation_each_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 11);
@@ -21,8 +22,9 @@ UNIT_TEST(one_creation_each_is_fine)
 }
 
 /* Goal: negative control CT-AL-6: two answers are no two tasks; a refused repeat is none either. */
-UNIT_TEST(two_answers_are_not_two_effects)
+static void two_answers_are_not_two_effects(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 11);
@@ -33,8 +35,9 @@ UNIT_TEST(two_answers_are_not_two_effects)
 }
 
 /* Goal: mutants m-ct-02, m-ct-05: another name for the same record. */
-UNIT_TEST(a_second_resource_is_a_second_effect)
+static void a_second_resource_is_a_second_effect(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 11);
@@ -44,8 +47,9 @@ UNIT_TEST(a_second_resource_is_a_second_effect)
 }
 
 /* Goal: a name that was released and taken again (CT-AL-4); by default nothing excuses it. */
-UNIT_TEST(a_second_generation_is_a_second_effect)
+static void a_second_generation_is_a_second_effect(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.protection_window = SECONDS(10);
@@ -58,8 +62,9 @@ UNIT_TEST(a_second_generation_is_a_second_effect)
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_replacement_is_not_a_second_effect)
+static void a_replacement_is_not_a_second_effect(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 11);
@@ -68,8 +73,9 @@ UNIT_TEST(a_replacement_is_not_a_second_effect)
 }
 
 /* Goal: only the target service counts. */
-UNIT_TEST(a_dead_letter_is_not_a_second_effect)
+static void a_dead_letter_is_not_a_second_effect(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 11);
@@ -78,8 +84,9 @@ UNIT_TEST(a_dead_letter_is_not_a_second_effect)
 }
 
 /* Goal: for a reader class, what it sees at one time counts, and creations do not. */
-UNIT_TEST(a_reader_class_judges_what_it_sees_at_one_time)
+static void a_reader_class_judges_what_it_sees_at_one_time(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_effectively_once);
     kit.facts.reader_class = 1;
@@ -96,8 +103,9 @@ UNIT_TEST(a_reader_class_judges_what_it_sees_at_one_time)
 }
 
 /* Goal: what no record explains is another oracle's (value-intact). */
-UNIT_TEST(an_unexplained_effect_is_nobodys_second)
+static void an_unexplained_effect_is_nobodys_second(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_effect(&kit, WORLD_CREATED, 0, 11, 0);
@@ -108,8 +116,9 @@ UNIT_TEST(an_unexplained_effect_is_nobodys_second)
 }
 
 /* Goal: equal payloads are a multiset. */
-UNIT_TEST(equal_payloads_may_be_as_many_as_records)
+static void equal_payloads_may_be_as_many_as_records(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_effectively_once);
     kit.log.equal_payloads = true;
@@ -122,3 +131,14 @@ UNIT_TEST(equal_payloads_may_be_as_many_as_records)
     kit_deliver(&kit, 2, 0, 13);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_effectively_once,
+          TEST(one_creation_each_is_fine),
+          TEST(two_answers_are_not_two_effects),
+          TEST(a_second_resource_is_a_second_effect),
+          TEST(a_second_generation_is_a_second_effect),
+          TEST(a_replacement_is_not_a_second_effect),
+          TEST(a_dead_letter_is_not_a_second_effect),
+          TEST(a_reader_class_judges_what_it_sees_at_one_time),
+          TEST(an_unexplained_effect_is_nobodys_second),
+          TEST(equal_payloads_may_be_as_many_as_records))

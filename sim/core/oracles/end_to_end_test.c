@@ -24,8 +24,9 @@ static void deliver_all_but(struct kit *kit, record_id missing)
     }
 }
 
-UNIT_TEST(each_once_is_fine_for_every_reader)
+static void each_once_is_fine_for_every_reader(void **state)
 {
+    (void)state;
     struct kit kit;
     for (uint8_t reader = 0; reader < 2; reader++) {
         prepare(&kit, reader);
@@ -34,8 +35,9 @@ UNIT_TEST(each_once_is_fine_for_every_reader)
     }
 }
 
-UNIT_TEST(an_absent_record_is_a_violation)
+static void an_absent_record_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, 0);
     deliver_all_but(&kit, 3);
@@ -44,8 +46,9 @@ UNIT_TEST(an_absent_record_is_a_violation)
 }
 
 /* Goal: a policy that took care of a record is no excuse. */
-UNIT_TEST(a_dropped_record_is_a_violation)
+static void a_dropped_record_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, 0);
     kit_fail_record(&kit, 3, SINK_REASON_REJECTED);
@@ -54,8 +57,9 @@ UNIT_TEST(a_dropped_record_is_a_violation)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_skipped_record_is_not_wanted)
+static void a_skipped_record_is_not_wanted(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, 0);
     kit.records[2].traits = RECORD_SKIPPED;
@@ -63,8 +67,9 @@ UNIT_TEST(a_skipped_record_is_not_wanted)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(a_second_sight_is_a_violation)
+static void a_second_sight_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, 1);
     deliver_all_but(&kit, 0);
@@ -73,8 +78,9 @@ UNIT_TEST(a_second_sight_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, 5);
 }
 
-UNIT_TEST(what_is_withdrawn_is_a_violation)
+static void what_is_withdrawn_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, 1);
     deliver_all_but(&kit, 0);
@@ -83,8 +89,9 @@ UNIT_TEST(what_is_withdrawn_is_a_violation)
 }
 
 /* Goal: what the write oracles look at may be sound while the consumer sees a record twice, or never. */
-UNIT_TEST(a_consumer_may_be_another_than_the_reader)
+static void a_consumer_may_be_another_than_the_reader(void **state)
 {
+    (void)state;
     for (uint32_t sights = 0; sights <= 2; sights++) {
         struct kit kit;
         kit_init(&kit, &oracle_end_to_end);
@@ -105,8 +112,9 @@ UNIT_TEST(a_consumer_may_be_another_than_the_reader)
     }
 }
 
-UNIT_TEST(a_declared_stop_is_not_the_end)
+static void a_declared_stop_is_not_the_end(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, 0);
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_INCONCLUSIVE);
@@ -115,3 +123,13 @@ UNIT_TEST(a_declared_stop_is_not_the_end)
     prepare(&kit, 0);
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_end_to_end,
+          TEST(each_once_is_fine_for_every_reader),
+          TEST(an_absent_record_is_a_violation),
+          TEST(a_dropped_record_is_a_violation),
+          TEST(a_skipped_record_is_not_wanted),
+          TEST(a_second_sight_is_a_violation),
+          TEST(what_is_withdrawn_is_a_violation),
+          TEST(a_consumer_may_be_another_than_the_reader),
+          TEST(a_declared_stop_is_not_the_end))

@@ -15,8 +15,9 @@ static void prepare(struct kit *kit)
     kit_envelope(kit, HOST_COMMIT_REQUEST, 21);
 }
 
-UNIT_TEST(committed_once_over_a_restore_is_fine)
+static void committed_once_over_a_restore_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 21, 11);
@@ -29,8 +30,9 @@ UNIT_TEST(committed_once_over_a_restore_is_fine)
 }
 
 /* Goal: mutant m-cs-03: after a lost answer the restored envelope is created under a new name. */
-UNIT_TEST(a_second_creation_is_a_violation)
+static void a_second_creation_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 21, 11);
@@ -42,8 +44,9 @@ UNIT_TEST(a_second_creation_is_a_violation)
 
 /* Goal: a row that another commit replaces is gone, and one that is written anew in its place is no second
  * one. Method: hidden for good; hidden and created again. */
-UNIT_TEST(a_row_that_is_replaced_is_gone)
+static void a_row_that_is_replaced_is_gone(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 21, 11);
@@ -58,8 +61,9 @@ UNIT_TEST(a_row_that_is_replaced_is_gone)
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_OK);
 }
 
-UNIT_TEST(a_covered_record_without_an_effect_is_a_violation)
+static void a_covered_record_without_an_effect_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
@@ -68,8 +72,9 @@ UNIT_TEST(a_covered_record_without_an_effect_is_a_violation)
 }
 
 /* Goal: a record whose staging was rolled back is owed nothing. */
-UNIT_TEST(an_uncovered_record_is_owed_nothing)
+static void an_uncovered_record_is_owed_nothing(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 21, 11);
@@ -80,8 +85,9 @@ UNIT_TEST(an_uncovered_record_is_owed_nothing)
 }
 
 /* Goal: mutant m-or-09: a declared stop excuses what is still held, not what counts as committed. */
-UNIT_TEST(a_declared_stop_does_not_excuse_a_finalised_envelope)
+static void a_declared_stop_does_not_excuse_a_finalised_envelope(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.expiry_fails = true;
@@ -98,8 +104,9 @@ UNIT_TEST(a_declared_stop_does_not_excuse_a_finalised_envelope)
 }
 
 /* Goal: an envelope that waits in a job that was stopped by injected downtime is excused. */
-UNIT_TEST(a_declared_stop_may_excuse_a_missing_record)
+static void a_declared_stop_may_excuse_a_missing_record(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.excuses = EXCUSE_DECLARED_STOP;
@@ -110,3 +117,12 @@ UNIT_TEST(a_declared_stop_may_excuse_a_missing_record)
     kit_restart(&kit, 1);
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_INCONCLUSIVE);
 }
+
+TEST_MAIN(oracle_exactly_once_write,
+          TEST(committed_once_over_a_restore_is_fine),
+          TEST(a_second_creation_is_a_violation),
+          TEST(a_row_that_is_replaced_is_gone),
+          TEST(a_covered_record_without_an_effect_is_a_violation),
+          TEST(an_uncovered_record_is_owed_nothing),
+          TEST(a_declared_stop_does_not_excuse_a_finalised_envelope),
+          TEST(a_declared_stop_may_excuse_a_missing_record))

@@ -42,8 +42,9 @@ static uint32_t complete(struct kit *kit)
     return kit_checkpoint(kit, 1, held);
 }
 
-UNIT_TEST(what_a_retained_checkpoint_names_must_stay)
+static void what_a_retained_checkpoint_names_must_stay(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     stage(&kit, BYTES_LITERAL(FRAME));
@@ -57,8 +58,9 @@ UNIT_TEST(what_a_retained_checkpoint_names_must_stay)
 }
 
 /* Goal: so must what it names in a piece of writer state. */
-UNIT_TEST(what_writer_state_names_must_stay)
+static void what_writer_state_names_must_stay(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     stage(&kit, BYTES_LITERAL("nothing"));
@@ -72,8 +74,9 @@ UNIT_TEST(what_writer_state_names_must_stay)
 
 /* Goal: an envelope of a checkpoint that never completed waits for the next (C3). Method: it is in the
  * collection of one that was aborted. */
-UNIT_TEST(what_a_pending_envelope_names_must_stay)
+static void what_a_pending_envelope_names_must_stay(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     stage(&kit, BYTES_LITERAL(FRAME));
@@ -89,8 +92,9 @@ UNIT_TEST(what_a_pending_envelope_names_must_stay)
 
 /* Goal: a name that nobody holds any more is nobody's. Method: its envelope is finalised, and two later
  * checkpoints take the places of the one that held it. */
-UNIT_TEST(what_nobody_holds_may_be_ended)
+static void what_nobody_holds_may_be_ended(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     stage(&kit, BYTES_LITERAL(FRAME));
@@ -105,8 +109,9 @@ UNIT_TEST(what_nobody_holds_may_be_ended)
 
 /* Goal: to end it may be part of the commit. Method: a committer ends what it was asked to commit, and a
  * writer does the same. */
-UNIT_TEST(a_committer_may_end_what_it_commits)
+static void a_committer_may_end_what_it_commits(void **state)
 {
+    (void)state;
     const lane lanes[] = {kit_committer, kit_writer};
     for (size_t i = 0; i < ARRAY_COUNT(lanes); i++) {
         struct kit kit;
@@ -120,8 +125,9 @@ UNIT_TEST(a_committer_may_end_what_it_commits)
 }
 
 /* A late AddPartitionsToTxn opens an empty transaction under an id that has been committed. */
-UNIT_TEST(a_committed_name_is_needed_only_by_later_checkpoints)
+static void a_committed_name_is_needed_only_by_later_checkpoints(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     stage(&kit, BYTES_LITERAL(FRAME));
@@ -134,3 +140,11 @@ UNIT_TEST(a_committed_name_is_needed_only_by_later_checkpoints)
     end(&kit, kit_writer, BYTES_LITERAL(NAME));
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_handle_safe,
+          TEST(what_a_retained_checkpoint_names_must_stay),
+          TEST(what_writer_state_names_must_stay),
+          TEST(what_a_pending_envelope_names_must_stay),
+          TEST(what_nobody_holds_may_be_ended),
+          TEST(a_committed_name_is_needed_only_by_later_checkpoints),
+          TEST(a_committer_may_end_what_it_commits))

@@ -14,8 +14,9 @@ static void prepare(struct kit *kit)
     kit_stage(kit, 2, 22);
 }
 
-UNIT_TEST(a_repetition_without_effect_is_fine)
+static void a_repetition_without_effect_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 21, 11);
@@ -26,8 +27,9 @@ UNIT_TEST(a_repetition_without_effect_is_fine)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(a_second_effect_is_a_violation)
+static void a_second_effect_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 21, 11);
@@ -38,8 +40,9 @@ UNIT_TEST(a_second_effect_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, 21);
 }
 
-UNIT_TEST(a_replacement_counts_as_well)
+static void a_replacement_counts_as_well(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 21, 11);
@@ -47,8 +50,9 @@ UNIT_TEST(a_replacement_counts_as_well)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(requests_without_identity_are_new_ones)
+static void requests_without_identity_are_new_ones(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 11);
@@ -59,8 +63,9 @@ UNIT_TEST(requests_without_identity_are_new_ones)
 
 /* Goal: a commit of many records has one effect. Method: two records by one request; then each again, by
  * another. */
-UNIT_TEST(a_commit_of_many_records_is_one_effect)
+static void a_commit_of_many_records_is_one_effect(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t first = kit_send(&kit, kit_committer, 21);
@@ -70,3 +75,10 @@ UNIT_TEST(a_commit_of_many_records_is_one_effect)
     kit_effect(&kit, WORLD_CREATED, 1, 13, kit_send(&kit, kit_committer, 21));
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_idempotent_commit,
+          TEST(a_commit_of_many_records_is_one_effect),
+          TEST(a_repetition_without_effect_is_fine),
+          TEST(a_second_effect_is_a_violation),
+          TEST(a_replacement_counts_as_well),
+          TEST(requests_without_identity_are_new_ones))

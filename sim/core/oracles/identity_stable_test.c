@@ -19,8 +19,9 @@ static void prepare_staged(struct kit *kit)
     (void)kit_checkpoint(kit, 1, (uint32_t[]){21, 0});
 }
 
-UNIT_TEST(the_same_name_and_bytes_over_a_restore_are_fine)
+static void the_same_name_and_bytes_over_a_restore_are_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit_envelope(&kit, HOST_COMMIT_REQUEST, 21);
@@ -33,8 +34,9 @@ UNIT_TEST(the_same_name_and_bytes_over_a_restore_are_fine)
 }
 
 /* Goal: negative control: the staging was rolled back, a new random name is right. */
-UNIT_TEST(a_replayed_record_may_get_a_new_identity)
+static void a_replayed_record_may_get_a_new_identity(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_stage(&kit, 1, 21);
@@ -45,8 +47,9 @@ UNIT_TEST(a_replayed_record_may_get_a_new_identity)
 
 /* Goal: negative control: the same key, staged at another time, has other bytes; both may be
  * restored, each from its own checkpoint. */
-UNIT_TEST(a_key_may_be_staged_with_another_origin)
+static void a_key_may_be_staged_with_another_origin(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit.facts.keyed = true;
@@ -63,8 +66,9 @@ UNIT_TEST(a_key_may_be_staged_with_another_origin)
 }
 
 /* Goal: mutant m-cs-03. */
-UNIT_TEST(a_request_under_a_new_identity_is_a_violation)
+static void a_request_under_a_new_identity_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     (void)kit_send(&kit, kit_committer, 33);
@@ -74,8 +78,9 @@ UNIT_TEST(a_request_under_a_new_identity_is_a_violation)
 
 /* Goal: an identity of a request's own needs no staging, and has its bytes for life all the same. Method: the
  * same in another attempt, then others. */
-UNIT_TEST(an_identity_of_its_own_keeps_its_bytes)
+static void an_identity_of_its_own_keeps_its_bytes(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit.facts.own_identities = true;
@@ -90,8 +95,9 @@ UNIT_TEST(an_identity_of_its_own_keeps_its_bytes)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(other_bytes_in_a_request_are_a_violation)
+static void other_bytes_in_a_request_are_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     (void)kit_send(&kit, kit_committer, 21);
@@ -101,8 +107,9 @@ UNIT_TEST(other_bytes_in_a_request_are_a_violation)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(other_bytes_in_a_request_list_are_a_violation)
+static void other_bytes_in_a_request_list_are_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit.staged[21].value++;
@@ -110,8 +117,9 @@ UNIT_TEST(other_bytes_in_a_request_list_are_a_violation)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(other_bytes_at_a_restore_are_a_violation)
+static void other_bytes_at_a_restore_are_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit_restart(&kit, 1);
@@ -120,8 +128,9 @@ UNIT_TEST(other_bytes_at_a_restore_are_a_violation)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(an_identity_made_at_the_restore_is_a_violation)
+static void an_identity_made_at_the_restore_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit_restart(&kit, 1);
@@ -129,8 +138,9 @@ UNIT_TEST(an_identity_made_at_the_restore_is_a_violation)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_record_is_not_renamed_while_its_envelope_lives)
+static void a_record_is_not_renamed_while_its_envelope_lives(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit_restart(&kit, 1);
@@ -140,8 +150,9 @@ UNIT_TEST(a_record_is_not_renamed_while_its_envelope_lives)
 }
 
 /* Goal: a key's name does not change, not even after a rollback (m-cs-28). */
-UNIT_TEST(a_key_has_one_name)
+static void a_key_has_one_name(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit.facts.keyed = true;
@@ -151,8 +162,9 @@ UNIT_TEST(a_key_has_one_name)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_scenario_may_allow_changes)
+static void a_scenario_may_allow_changes(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit.facts.keyed = true;
@@ -166,8 +178,9 @@ UNIT_TEST(a_scenario_may_allow_changes)
 }
 
 /* Goal: mutant m-ct-02: an eager retry under another name, seen by what the service made of it. */
-UNIT_TEST(a_keyed_record_is_created_under_one_name)
+static void a_keyed_record_is_created_under_one_name(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit.facts.keyed = true;
@@ -178,8 +191,9 @@ UNIT_TEST(a_keyed_record_is_created_under_one_name)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(an_unnamed_record_may_be_created_under_two_names)
+static void an_unnamed_record_may_be_created_under_two_names(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_deliver(&kit, 1, 0, 11);
@@ -188,8 +202,9 @@ UNIT_TEST(an_unnamed_record_may_be_created_under_two_names)
 }
 
 /* Goal: two records of one key share a name; whose bytes come back cannot be told. */
-UNIT_TEST(bytes_of_a_shared_key_are_not_judged)
+static void bytes_of_a_shared_key_are_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit.facts.keyed = true;
@@ -203,8 +218,9 @@ UNIT_TEST(bytes_of_a_shared_key_are_not_judged)
 }
 
 /* Goal: neither equal payloads nor another service's resources tell anything of a record's name. */
-UNIT_TEST(names_are_judged_where_they_tell_something)
+static void names_are_judged_where_they_tell_something(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit.facts.keyed = true;
@@ -223,8 +239,9 @@ UNIT_TEST(names_are_judged_where_they_tell_something)
 }
 
 /* Goal: a restore brings back the older envelope of a record, not the latest one. */
-UNIT_TEST(a_restore_names_the_envelope_that_lives)
+static void a_restore_names_the_envelope_that_lives(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_staged(&kit);
     kit_restart(&kit, 0);
@@ -234,3 +251,22 @@ UNIT_TEST(a_restore_names_the_envelope_that_lives)
     kit_stage(&kit, 1, 23);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_identity_stable,
+          TEST(the_same_name_and_bytes_over_a_restore_are_fine),
+          TEST(a_replayed_record_may_get_a_new_identity),
+          TEST(a_key_may_be_staged_with_another_origin),
+          TEST(a_request_under_a_new_identity_is_a_violation),
+          TEST(an_identity_of_its_own_keeps_its_bytes),
+          TEST(other_bytes_in_a_request_are_a_violation),
+          TEST(other_bytes_in_a_request_list_are_a_violation),
+          TEST(other_bytes_at_a_restore_are_a_violation),
+          TEST(an_identity_made_at_the_restore_is_a_violation),
+          TEST(a_record_is_not_renamed_while_its_envelope_lives),
+          TEST(a_key_has_one_name),
+          TEST(a_scenario_may_allow_changes),
+          TEST(a_keyed_record_is_created_under_one_name),
+          TEST(an_unnamed_record_may_be_created_under_two_names),
+          TEST(bytes_of_a_shared_key_are_not_judged),
+          TEST(names_are_judged_where_they_tell_something),
+          TEST(a_restore_names_the_envelope_that_lives))

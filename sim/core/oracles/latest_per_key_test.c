@@ -27,8 +27,9 @@ static void begin(struct kit *kit)
     kit_effect(kit, WORLD_REPLACED, 8, EVEN, 0);
 }
 
-UNIT_TEST(the_last_value_is_fine_whatever_came_before)
+static void the_last_value_is_fine_whatever_came_before(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, SINK_UPDATE_AFTER);
     begin(&kit);
@@ -39,8 +40,9 @@ UNIT_TEST(the_last_value_is_fine_whatever_came_before)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(an_older_value_at_the_end_is_a_violation)
+static void an_older_value_at_the_end_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, SINK_UPDATE_AFTER);
     begin(&kit);
@@ -51,8 +53,9 @@ UNIT_TEST(an_older_value_at_the_end_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, 7);
 }
 
-UNIT_TEST(a_key_without_a_value_is_a_violation)
+static void a_key_without_a_value_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, SINK_UPDATE_AFTER);
     begin(&kit);
@@ -62,8 +65,9 @@ UNIT_TEST(a_key_without_a_value_is_a_violation)
 }
 
 /* Goal: a deletion leaves nothing. Method: it does, and then the value is back. */
-UNIT_TEST(a_deleted_key_must_stay_away)
+static void a_deleted_key_must_stay_away(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, SINK_DELETE);
     begin(&kit);
@@ -80,8 +84,9 @@ UNIT_TEST(a_deleted_key_must_stay_away)
 }
 
 /* Goal: what the policy has, and what a row was before, is no last change. */
-UNIT_TEST(the_last_that_counts_is_judged)
+static void the_last_that_counts_is_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, SINK_UPDATE_BEFORE);
     kit_start(&kit);
@@ -94,8 +99,9 @@ UNIT_TEST(the_last_that_counts_is_judged)
 }
 
 /* Goal: without an end there is nothing to judge, nor an order over splits. */
-UNIT_TEST(what_has_no_end_or_no_order_is_not_judged)
+static void what_has_no_end_or_no_order_is_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, SINK_UPDATE_AFTER);
     begin(&kit);
@@ -132,8 +138,9 @@ static enum verdict write_older(uint32_t excuses, bool is_replaced)
     return kit_end(&kit, RUN_END_COMPLETE);
 }
 
-UNIT_TEST(only_a_late_write_of_a_real_client_is_exempt)
+static void only_a_late_write_of_a_real_client_is_exempt(void **state)
 {
+    (void)state;
     assert_int_equal(write_older(EXCUSE_LATE_EFFECT, true), VERDICT_INCONCLUSIVE);
     assert_int_equal(write_older(EXCUSE_LATE_EFFECT, false), VERDICT_VIOLATION);
     assert_int_equal(write_older(0, true), VERDICT_VIOLATION);
@@ -148,8 +155,9 @@ static void begin_real_client(struct kit *kit)
     kit_effect(kit, WORLD_CREATED, 7, ODD, 0);
 }
 
-UNIT_TEST(a_real_client_may_hold_a_key_only_once)
+static void a_real_client_may_hold_a_key_only_once(void **state)
 {
+    (void)state;
     struct kit kit;
     begin_real_client(&kit);
     kit_effect(&kit, WORLD_CREATED, 7, EVEN + 1, 0);
@@ -158,8 +166,9 @@ UNIT_TEST(a_real_client_may_hold_a_key_only_once)
 
 /* Goal: the write of a job is not late because the request that started it has succeeded. Method: an
  * older value or a second row comes from a request that is open, has succeeded, or was cancelled. */
-UNIT_TEST(only_a_late_write_is_excused)
+static void only_a_late_write_is_excused(void **state)
 {
+    (void)state;
     for (int i = 0; i < 6; i++) {
         const bool is_late = i % 3 == 2;
         struct kit kit;
@@ -181,3 +190,14 @@ UNIT_TEST(only_a_late_write_is_excused)
                          is_late ? VERDICT_INCONCLUSIVE : VERDICT_VIOLATION);
     }
 }
+
+TEST_MAIN(oracle_latest_per_key,
+          TEST(a_real_client_may_hold_a_key_only_once),
+          TEST(only_a_late_write_is_excused),
+          TEST(the_last_value_is_fine_whatever_came_before),
+          TEST(an_older_value_at_the_end_is_a_violation),
+          TEST(a_key_without_a_value_is_a_violation),
+          TEST(a_deleted_key_must_stay_away),
+          TEST(the_last_that_counts_is_judged),
+          TEST(what_has_no_end_or_no_order_is_not_judged),
+          TEST(only_a_late_write_of_a_real_client_is_exempt))

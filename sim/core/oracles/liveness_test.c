@@ -32,8 +32,9 @@ static void time_out(struct kit *kit, uint32_t checkpoint)
                                           .checkpoint = checkpoint});
 }
 
-UNIT_TEST(finished_work_is_live)
+static void finished_work_is_live(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     stop_and_restart(&kit, STOP_CAUSE_SINK);
@@ -44,23 +45,26 @@ UNIT_TEST(finished_work_is_live)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(a_declared_error_is_live)
+static void a_declared_error_is_live(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_OK);
 }
 
 /* Goal: the reason must be declared. Mutant m-ct-03 without restarts left. */
-UNIT_TEST(an_undeclared_error_is_a_violation)
+static void an_undeclared_error_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_fail(&kit, SINK_REASON_SERVICE), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(stuck_is_a_violation_that_names_what_is_unfinished)
+static void stuck_is_a_violation_that_names_what_is_unfinished(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_accept(&kit, 1, 2);
@@ -74,16 +78,18 @@ UNIT_TEST(stuck_is_a_violation_that_names_what_is_unfinished)
 }
 
 /* Goal: mutant m-or-14: standing still without a request open is no end of the work. */
-UNIT_TEST(stuck_without_a_request_is_a_violation)
+static void stuck_without_a_request_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
 }
 
 /* Goal: CT-EO-19, m-cs-13: a restart loop. */
-UNIT_TEST(restarts_beyond_the_allowed_are_a_violation)
+static void restarts_beyond_the_allowed_are_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     heal(&kit);
@@ -94,8 +100,9 @@ UNIT_TEST(restarts_beyond_the_allowed_are_a_violation)
 }
 
 /* Goal: a crash that is noticed late and a rescale are not the sink's restarts. */
-UNIT_TEST(restarts_for_other_causes_are_fine)
+static void restarts_for_other_causes_are_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     heal(&kit);
@@ -105,8 +112,9 @@ UNIT_TEST(restarts_for_other_causes_are_fine)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(a_checkpoint_of_after_the_heal_must_not_time_out)
+static void a_checkpoint_of_after_the_heal_must_not_time_out(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 0, NULL);
@@ -132,8 +140,9 @@ static void prepare_timeout(struct kit *kit, bool disturbed)
 }
 
 /* Goal: mutant m-xb-01: a hang that the restart after a timeout would hide. */
-UNIT_TEST(a_checkpoint_must_not_time_out_without_a_fault)
+static void a_checkpoint_must_not_time_out_without_a_fault(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_timeout(&kit, false);
     time_out(&kit, 1);
@@ -154,8 +163,9 @@ UNIT_TEST(a_checkpoint_must_not_time_out_without_a_fault)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_fault_may_let_a_checkpoint_time_out)
+static void a_fault_may_let_a_checkpoint_time_out(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare_timeout(&kit, true);
     time_out(&kit, 1);
@@ -163,9 +173,23 @@ UNIT_TEST(a_fault_may_let_a_checkpoint_time_out)
 }
 
 /* Goal: the bound is not the only end: a limit is no verdict. */
-UNIT_TEST(a_limit_is_inconclusive)
+static void a_limit_is_inconclusive(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_LIMIT), VERDICT_INCONCLUSIVE);
 }
+
+TEST_MAIN(oracle_liveness,
+          TEST(finished_work_is_live),
+          TEST(a_declared_error_is_live),
+          TEST(an_undeclared_error_is_a_violation),
+          TEST(stuck_is_a_violation_that_names_what_is_unfinished),
+          TEST(stuck_without_a_request_is_a_violation),
+          TEST(restarts_beyond_the_allowed_are_a_violation),
+          TEST(restarts_for_other_causes_are_fine),
+          TEST(a_checkpoint_of_after_the_heal_must_not_time_out),
+          TEST(a_checkpoint_must_not_time_out_without_a_fault),
+          TEST(a_fault_may_let_a_checkpoint_time_out),
+          TEST(a_limit_is_inconclusive))

@@ -12,8 +12,9 @@ static void prepare(struct kit *kit, bool staged)
     kit_accept(kit, 1, 1);
 }
 
-UNIT_TEST(an_effect_after_the_completion_is_fine)
+static void an_effect_after_the_completion_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_stage(&kit, 1, 21);
@@ -23,8 +24,9 @@ UNIT_TEST(an_effect_after_the_completion_is_fine)
 }
 
 /* Goal: mutant m-cs-01. */
-UNIT_TEST(a_staged_effect_before_the_completion_is_early)
+static void a_staged_effect_before_the_completion_is_early(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_stage(&kit, 1, 21);
@@ -35,8 +37,9 @@ UNIT_TEST(a_staged_effect_before_the_completion_is_early)
 }
 
 /* Goal: negative control: an older checkpoint is restored, what newer ones owned stays lawful. */
-UNIT_TEST(an_effect_that_a_newer_checkpoint_owned_is_fine)
+static void an_effect_that_a_newer_checkpoint_owned_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_checkpoint(&kit, 0, NULL);
@@ -47,8 +50,9 @@ UNIT_TEST(an_effect_that_a_newer_checkpoint_owned_is_fine)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(an_eager_effect_before_its_checkpoint_is_fine)
+static void an_eager_effect_before_its_checkpoint_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_deliver(&kit, 1, 0, 11);
@@ -58,8 +62,9 @@ UNIT_TEST(an_eager_effect_before_its_checkpoint_is_fine)
 }
 
 /* Goal: CT-AL-7, the position is that of the effect. */
-UNIT_TEST(an_eager_effect_whose_checkpoint_never_completes_is_early)
+static void an_eager_effect_whose_checkpoint_never_completes_is_early(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_checkpoint(&kit, 0, NULL);
@@ -71,8 +76,9 @@ UNIT_TEST(an_eager_effect_whose_checkpoint_never_completes_is_early)
     assert_int_equal(kit_finding(&kit)->position, effect);
 }
 
-UNIT_TEST(a_late_effect_of_a_lost_attempt_is_early)
+static void a_late_effect_of_a_lost_attempt_is_early(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     const uint32_t request = kit_send(&kit, kit_writer, 0);
@@ -87,8 +93,9 @@ UNIT_TEST(a_late_effect_of_a_lost_attempt_is_early)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_rolled_back_record_without_an_effect_is_fine)
+static void a_rolled_back_record_without_an_effect_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, false);
     kit_restart(&kit, 0);
@@ -98,8 +105,9 @@ UNIT_TEST(a_rolled_back_record_without_an_effect_is_fine)
 }
 
 /* Goal: another class than the judged one may see it at any time. */
-UNIT_TEST(only_the_judged_class_counts)
+static void only_the_judged_class_counts(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_no_early_visibility);
     kit.facts.staged = true;
@@ -112,8 +120,9 @@ UNIT_TEST(only_the_judged_class_counts)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_staged_replacement_before_the_completion_is_early)
+static void a_staged_replacement_before_the_completion_is_early(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, true);
     kit_stage(&kit, 1, 21);
@@ -122,8 +131,9 @@ UNIT_TEST(a_staged_replacement_before_the_completion_is_early)
 }
 
 /* Goal: where a reader class is judged, what lies at the service unseen is not early. */
-UNIT_TEST(an_unseen_replacement_is_fine)
+static void an_unseen_replacement_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_no_early_visibility);
     kit.facts.staged = true;
@@ -135,3 +145,15 @@ UNIT_TEST(an_unseen_replacement_is_fine)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
     assert_false(kit.judge->ledger->effect);
 }
+
+TEST_MAIN(oracle_no_early_visibility,
+          TEST(an_effect_after_the_completion_is_fine),
+          TEST(a_staged_effect_before_the_completion_is_early),
+          TEST(an_effect_that_a_newer_checkpoint_owned_is_fine),
+          TEST(an_eager_effect_before_its_checkpoint_is_fine),
+          TEST(an_eager_effect_whose_checkpoint_never_completes_is_early),
+          TEST(a_late_effect_of_a_lost_attempt_is_early),
+          TEST(a_rolled_back_record_without_an_effect_is_fine),
+          TEST(only_the_judged_class_counts),
+          TEST(a_staged_replacement_before_the_completion_is_early),
+          TEST(an_unseen_replacement_is_fine))

@@ -25,8 +25,9 @@ static void note(struct kit *kit, enum journal_kind kind, uint32_t resource, boo
                    });
 }
 
-UNIT_TEST(created_is_live_and_removed)
+static void created_is_live_and_removed(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     note(&kit, WORLD_CREATED, 1, true);
@@ -40,8 +41,9 @@ UNIT_TEST(created_is_live_and_removed)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(one_alive_too_many_is_a_violation)
+static void one_alive_too_many_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     note(&kit, WORLD_CREATED, 1, true);
@@ -50,8 +52,9 @@ UNIT_TEST(one_alive_too_many_is_a_violation)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(created_twice_is_a_violation)
+static void created_twice_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     note(&kit, WORLD_CREATED, 1, true);
@@ -62,8 +65,9 @@ UNIT_TEST(created_twice_is_a_violation)
 
 /* Goal: where nothing can be removed, each attempt of a half makes so many and no more. Method: one of
  * whose making it never hears, one per attempt, and then a second one. */
-UNIT_TEST(one_made_too_many_is_a_violation)
+static void one_made_too_many_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_no_leak);
     kit.facts.resources_made_max = 1;
@@ -84,8 +88,9 @@ UNIT_TEST(one_made_too_many_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, kit_writer);
 }
 
-UNIT_TEST(data_and_what_others_make_are_not_counted)
+static void data_and_what_others_make_are_not_counted(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 1);
@@ -95,8 +100,9 @@ UNIT_TEST(data_and_what_others_make_are_not_counted)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(a_failed_job_may_leave_some)
+static void a_failed_job_may_leave_some(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     note(&kit, WORLD_CREATED, 1, true);
@@ -104,8 +110,9 @@ UNIT_TEST(a_failed_job_may_leave_some)
     assert_int_equal(kit_fail(&kit, SINK_REASON_SERVICE), VERDICT_OK);
 }
 
-UNIT_TEST(memory_that_is_kept_is_a_violation)
+static void memory_that_is_kept_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     (void)kit_note(&kit,
@@ -116,8 +123,9 @@ UNIT_TEST(memory_that_is_kept_is_a_violation)
 }
 
 /* Goal: a sink that cleans up may leave only what a fault may have orphaned. */
-UNIT_TEST(an_orphan_needs_a_fault_after_its_creation)
+static void an_orphan_needs_a_fault_after_its_creation(void **state)
 {
+    (void)state;
     for (int fault_first = 0; fault_first < 2; fault_first++) {
         struct kit kit;
         kit_init(&kit, &oracle_no_leak);
@@ -139,8 +147,9 @@ UNIT_TEST(an_orphan_needs_a_fault_after_its_creation)
     }
 }
 
-UNIT_TEST(a_skipped_record_needs_no_resource)
+static void a_skipped_record_needs_no_resource(void **state)
 {
+    (void)state;
     for (int skipped = 0; skipped < 2; skipped++) {
         struct kit kit;
         kit_init(&kit, &oracle_no_leak);
@@ -154,8 +163,9 @@ UNIT_TEST(a_skipped_record_needs_no_resource)
 }
 
 /* Goal: a replaced attempt is judged by its own input, not by that of its replacement. */
-UNIT_TEST(a_replaced_attempt_needs_a_record_of_its_own)
+static void a_replaced_attempt_needs_a_record_of_its_own(void **state)
 {
+    (void)state;
     for (int is_fed = 0; is_fed < 2; is_fed++) {
         struct kit kit;
         kit_init(&kit, &oracle_no_leak);
@@ -179,8 +189,9 @@ UNIT_TEST(a_replaced_attempt_needs_a_record_of_its_own)
     }
 }
 
-UNIT_TEST(a_hosted_sink_is_judged_by_its_process)
+static void a_hosted_sink_is_judged_by_its_process(void **state)
 {
+    (void)state;
     for (int grows = 0; grows < 2; grows++) {
         struct kit kit;
         prepare(&kit);
@@ -196,8 +207,9 @@ UNIT_TEST(a_hosted_sink_is_judged_by_its_process)
     }
 }
 
-UNIT_TEST(a_hosted_sink_ends_its_prepared_transactions_unless_a_fault_intervenes)
+static void a_hosted_sink_ends_its_prepared_transactions_unless_a_fault_intervenes(void **state)
 {
+    (void)state;
     /* After the prepare: commit, fault, restart. */
     static const struct {
         const char *steps;
@@ -228,8 +240,9 @@ UNIT_TEST(a_hosted_sink_ends_its_prepared_transactions_unless_a_fault_intervenes
     }
 }
 
-UNIT_TEST(without_senders_nothing_is_judged)
+static void without_senders_nothing_is_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_no_leak);
     kit.facts.evidence_missing = EVIDENCE_SENDERS;
@@ -237,3 +250,18 @@ UNIT_TEST(without_senders_nothing_is_judged)
     note(&kit, WORLD_CREATED, 1, true);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_NOT_JUDGED);
 }
+
+TEST_MAIN(oracle_no_leak,
+          TEST(created_is_live_and_removed),
+          TEST(one_alive_too_many_is_a_violation),
+          TEST(created_twice_is_a_violation),
+          TEST(a_replaced_attempt_needs_a_record_of_its_own),
+          TEST(one_made_too_many_is_a_violation),
+          TEST(data_and_what_others_make_are_not_counted),
+          TEST(a_failed_job_may_leave_some),
+          TEST(memory_that_is_kept_is_a_violation),
+          TEST(an_orphan_needs_a_fault_after_its_creation),
+          TEST(a_skipped_record_needs_no_resource),
+          TEST(a_hosted_sink_is_judged_by_its_process),
+          TEST(a_hosted_sink_ends_its_prepared_transactions_unless_a_fault_intervenes),
+          TEST(without_senders_nothing_is_judged))

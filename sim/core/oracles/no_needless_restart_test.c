@@ -33,8 +33,9 @@ static enum verdict give_up(struct kit *kit, lane who, uint8_t reason)
     return kit_verdict(kit);
 }
 
-UNIT_TEST(a_sink_may_give_up_only_after_its_last_attempt)
+static void a_sink_may_give_up_only_after_its_last_attempt(void **state)
 {
+    (void)state;
     for (uint32_t failures = 0; failures <= 3; failures++) {
         struct kit kit;
         prepare(&kit);
@@ -46,8 +47,9 @@ UNIT_TEST(a_sink_may_give_up_only_after_its_last_attempt)
     }
 }
 
-UNIT_TEST(another_code_another_fault_or_a_declared_reason_excuses)
+static void another_code_another_fault_or_a_declared_reason_excuses(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     refuse(&kit, kit_writer, PORT_PERMISSION_DENIED);
@@ -59,8 +61,9 @@ UNIT_TEST(another_code_another_fault_or_a_declared_reason_excuses)
     assert_int_equal(give_up(&kit, kit_writer, SINK_REASON_SERIALIZER), VERDICT_OK);
 }
 
-UNIT_TEST(an_outage_may_show_first_in_another_request)
+static void an_outage_may_show_first_in_another_request(void **state)
 {
+    (void)state;
     for (uint32_t overtakes = 0; overtakes < 2; overtakes++) {
         struct kit kit;
         prepare(&kit);
@@ -82,8 +85,9 @@ UNIT_TEST(an_outage_may_show_first_in_another_request)
     }
 }
 
-UNIT_TEST(the_dead_letter_queue_has_its_own_budget)
+static void the_dead_letter_queue_has_its_own_budget(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     refuse(&kit, kit_policy, PORT_UNAVAILABLE);
@@ -96,3 +100,9 @@ UNIT_TEST(the_dead_letter_queue_has_its_own_budget)
     refuse(&kit, kit_writer, PORT_UNAVAILABLE);
     assert_int_equal(give_up(&kit, kit_writer, SINK_REASON_POLICY), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(no_needless_restart,
+          TEST(a_sink_may_give_up_only_after_its_last_attempt),
+          TEST(another_code_another_fault_or_a_declared_reason_excuses),
+          TEST(an_outage_may_show_first_in_another_request),
+          TEST(the_dead_letter_queue_has_its_own_budget))

@@ -17,8 +17,9 @@ verdict_of(const struct oracle_type *type, enum journal_kind kind, record_id vic
     return kit_end(&kit, RUN_END_COMPLETE);
 }
 
-UNIT_TEST(any_destroyed_data_is_an_overwrite)
+static void any_destroyed_data_is_an_overwrite(void **state)
 {
+    (void)state;
     assert_int_equal(verdict_of(&oracle_no_overwrite, WORLD_REPLACED, 2), VERDICT_OK);
     for (record_id victim = 0; victim <= 3; victim++) {
         assert_int_equal(verdict_of(&oracle_no_overwrite, WORLD_OVERWRITTEN, victim),
@@ -26,10 +27,15 @@ UNIT_TEST(any_destroyed_data_is_an_overwrite)
     }
 }
 
-UNIT_TEST(only_replacing_a_later_record_is_stale)
+static void only_replacing_a_later_record_is_stale(void **state)
 {
+    (void)state;
     for (record_id victim = 0; victim <= 3; victim++) {
         assert_int_equal(verdict_of(&oracle_no_stale_overwrite, WORLD_OVERWRITTEN, victim),
                          victim == 3 ? VERDICT_VIOLATION : VERDICT_OK);
     }
 }
+
+TEST_MAIN(oracle_no_overwrite,
+          TEST(any_destroyed_data_is_an_overwrite),
+          TEST(only_replacing_a_later_record_is_stale))

@@ -16,8 +16,9 @@ static void prepare(struct kit *kit)
     (void)kit_checkpoint(kit, 2, NULL);
 }
 
-UNIT_TEST(nothing_missing_is_fine)
+static void nothing_missing_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 2, 0, 12);
@@ -25,25 +26,34 @@ UNIT_TEST(nothing_missing_is_fine)
 }
 
 /* Goal: CT-EO-4: any reason will do. */
-UNIT_TEST(a_loss_in_a_failed_job_is_not_silent)
+static void a_loss_in_a_failed_job_is_not_silent(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_fail(&kit, SINK_REASON_SERVICE), VERDICT_OK);
 }
 
 /* Goal: m-cs-08 and its like; no excuse is asked. */
-UNIT_TEST(a_loss_in_a_green_job_is_silent)
+static void a_loss_in_a_green_job_is_silent(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
     assert_int_equal(kit_finding(&kit)->subject, 2);
 }
 
-UNIT_TEST(a_loss_in_a_stuck_job_is_silent)
+static void a_loss_in_a_stuck_job_is_silent(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_no_silent_loss,
+          TEST(nothing_missing_is_fine),
+          TEST(a_loss_in_a_failed_job_is_not_silent),
+          TEST(a_loss_in_a_green_job_is_silent),
+          TEST(a_loss_in_a_stuck_job_is_silent))

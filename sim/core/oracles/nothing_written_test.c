@@ -15,9 +15,12 @@ static enum verdict verdict_of(enum journal_kind result)
     return kit_end(&kit, RUN_END_COMPLETE);
 }
 
-UNIT_TEST(only_declined_requests_pass)
+static void only_declined_requests_pass(void **state)
 {
+    (void)state;
     assert_int_equal(verdict_of(WORLD_REFUSED), VERDICT_OK);
     assert_int_equal(verdict_of(WORLD_CREATED), VERDICT_VIOLATION);
     assert_int_equal(verdict_of(JOURNAL_NONE), VERDICT_INCONCLUSIVE);
 }
+
+TEST_MAIN(oracle_nothing_written, TEST(only_declined_requests_pass))

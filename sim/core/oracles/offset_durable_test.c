@@ -15,8 +15,9 @@ static void request_commit(struct kit *kit, uint32_t partition, uint32_t offset)
                                           .b = offset});
 }
 
-UNIT_TEST(records_that_any_attempt_stored_are_durable)
+static void records_that_any_attempt_stored_are_durable(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_offset_durable);
     kit_start(&kit);
@@ -32,8 +33,9 @@ UNIT_TEST(records_that_any_attempt_stored_are_durable)
 }
 
 /* Goal: the request is judged, even if it is refused and the record is stored later. */
-UNIT_TEST(a_gap_below_the_offset_is_a_loss)
+static void a_gap_below_the_offset_is_a_loss(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_offset_durable);
     kit_start(&kit);
@@ -47,8 +49,9 @@ UNIT_TEST(a_gap_below_the_offset_is_a_loss)
     assert_int_equal(kit_finding(&kit)->subject, 2);
 }
 
-UNIT_TEST(a_commit_covers_only_its_own_partition)
+static void a_commit_covers_only_its_own_partition(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_offset_durable);
     kit_regions(&kit);
@@ -61,8 +64,9 @@ UNIT_TEST(a_commit_covers_only_its_own_partition)
 }
 
 /* Goal: a filtered record stays excused when another task has been handed it since. */
-UNIT_TEST(filtered_and_bad_records_are_not_owed)
+static void filtered_and_bad_records_are_not_owed(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_offset_durable);
     kit.records[1].is_optional = true;
@@ -73,3 +77,9 @@ UNIT_TEST(filtered_and_bad_records_are_not_owed)
     request_commit(&kit, 0, 2);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_offset_durable,
+          TEST(records_that_any_attempt_stored_are_durable),
+          TEST(a_gap_below_the_offset_is_a_loss),
+          TEST(a_commit_covers_only_its_own_partition),
+          TEST(filtered_and_bad_records_are_not_owed))

@@ -14,8 +14,9 @@ static void prepare(struct kit *kit)
     kit_stage(kit, 2, 22);
 }
 
-UNIT_TEST(state_and_position_that_agree_are_fine)
+static void state_and_position_that_agree_are_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t first[] = {21, 22, 0};
@@ -26,8 +27,9 @@ UNIT_TEST(state_and_position_that_agree_are_fine)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(state_ahead_of_the_position_is_a_violation)
+static void state_ahead_of_the_position_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t held[] = {21, 22, 0};
@@ -36,8 +38,9 @@ UNIT_TEST(state_ahead_of_the_position_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, 2);
 }
 
-UNIT_TEST(state_behind_the_position_is_a_violation)
+static void state_behind_the_position_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t held[] = {21, 0};
@@ -46,8 +49,9 @@ UNIT_TEST(state_behind_the_position_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, 2);
 }
 
-UNIT_TEST(what_is_stored_or_skipped_need_not_be_held)
+static void what_is_stored_or_skipped_need_not_be_held(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 2, 22, 2);
@@ -59,11 +63,19 @@ UNIT_TEST(what_is_stored_or_skipped_need_not_be_held)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(eager_sinks_are_not_judged)
+static void eager_sinks_are_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.staged = false;
     (void)kit_checkpoint(&kit, 3, NULL);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_one_cut,
+          TEST(state_and_position_that_agree_are_fine),
+          TEST(state_ahead_of_the_position_is_a_violation),
+          TEST(state_behind_the_position_is_a_violation),
+          TEST(what_is_stored_or_skipped_need_not_be_held),
+          TEST(eager_sinks_are_not_judged))

@@ -18,8 +18,9 @@ static void prepare(struct kit *kit)
     kit_accept(kit, 1, KIT_RECORDS);
 }
 
-UNIT_TEST(in_order_per_key_is_fine)
+static void in_order_per_key_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const record_id order[] = {2, 1, 3, 8, 6, 5, 4, 7};
@@ -29,8 +30,9 @@ UNIT_TEST(in_order_per_key_is_fine)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(one_that_overtakes_is_a_violation)
+static void one_that_overtakes_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 3, 0, 3);
@@ -40,8 +42,9 @@ UNIT_TEST(one_that_overtakes_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, 1);
 }
 
-UNIT_TEST(each_destination_has_its_own_order)
+static void each_destination_has_its_own_order(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.destination_count = 2;
@@ -54,8 +57,9 @@ UNIT_TEST(each_destination_has_its_own_order)
     assert_int_equal(kit_finding(&kit)->other, 7);
 }
 
-UNIT_TEST(what_comes_again_is_no_first_occurrence)
+static void what_comes_again_is_no_first_occurrence(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, 1, 0, 1);
@@ -65,8 +69,9 @@ UNIT_TEST(what_comes_again_is_no_first_occurrence)
 }
 
 /* Goal: each attempt has an order of its own, and what an old one still does is of no order. */
-UNIT_TEST(attempts_are_judged_apart)
+static void attempts_are_judged_apart(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t old = kit_send(&kit, kit_writer, 0);
@@ -81,8 +86,9 @@ UNIT_TEST(attempts_are_judged_apart)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(subtasks_are_judged_apart)
+static void subtasks_are_judged_apart(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_restart(&kit, 0);
@@ -106,8 +112,9 @@ static void fill_a_gap(struct kit *kit)
     kit_deliver(kit, 1, 0, 1);
 }
 
-UNIT_TEST(records_after_a_gap_must_be_written_again)
+static void records_after_a_gap_must_be_written_again(void **state)
 {
+    (void)state;
     struct kit kit;
     fill_a_gap(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
@@ -116,8 +123,9 @@ UNIT_TEST(records_after_a_gap_must_be_written_again)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(an_ordering_key_stays_in_one_partition)
+static void an_ordering_key_stays_in_one_partition(void **state)
 {
+    (void)state;
     struct kit kit;
     fill_a_gap(&kit);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
@@ -139,8 +147,9 @@ static void overtake(struct kit *kit)
     kit_deliver(kit, 2, 0, 7);
 }
 
-UNIT_TEST(an_ordering_key_keeps_its_order_and_its_partition)
+static void an_ordering_key_keeps_its_order_and_its_partition(void **state)
 {
+    (void)state;
     struct kit kit;
     overtake(&kit);
     kit_deliver(&kit, 1, 0, 7);
@@ -150,8 +159,9 @@ UNIT_TEST(an_ordering_key_keeps_its_order_and_its_partition)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(what_follows_a_filled_gap_must_be_written_again)
+static void what_follows_a_filled_gap_must_be_written_again(void **state)
 {
+    (void)state;
     for (record_id last = 1; last <= 2; last++) {
         struct kit kit;
         overtake(&kit);
@@ -163,8 +173,9 @@ UNIT_TEST(what_follows_a_filled_gap_must_be_written_again)
     }
 }
 
-UNIT_TEST(a_copy_beside_a_zombie_may_be_its_own)
+static void a_copy_beside_a_zombie_may_be_its_own(void **state)
 {
+    (void)state;
     const uint8_t events[] = {HOST_ZOMBIE, HOST_ZOMBIE_ENDED};
     const lane writer = lane_make(LANE_WRITER, 0);
     struct kit kit;
@@ -185,8 +196,9 @@ UNIT_TEST(a_copy_beside_a_zombie_may_be_its_own)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_shared_request_may_outlast_the_zombie)
+static void a_shared_request_may_outlast_the_zombie(void **state)
 {
+    (void)state;
     const uint8_t events[][3] = {{HOST_ZOMBIE, HOST_RECORD, HOST_ZOMBIE_ENDED},
                                  {HOST_ZOMBIE, HOST_ZOMBIE_ENDED, HOST_RECORD}};
     struct kit kit;
@@ -206,3 +218,17 @@ UNIT_TEST(a_shared_request_may_outlast_the_zombie)
         assert_int_equal(kit_verdict(&kit), order == 0 ? VERDICT_OK : VERDICT_VIOLATION);
     }
 }
+
+TEST_MAIN(oracle_order_per_key,
+          TEST(a_shared_request_may_outlast_the_zombie),
+          TEST(a_copy_beside_a_zombie_may_be_its_own),
+          TEST(an_ordering_key_keeps_its_order_and_its_partition),
+          TEST(what_follows_a_filled_gap_must_be_written_again),
+          TEST(in_order_per_key_is_fine),
+          TEST(one_that_overtakes_is_a_violation),
+          TEST(each_destination_has_its_own_order),
+          TEST(what_comes_again_is_no_first_occurrence),
+          TEST(attempts_are_judged_apart),
+          TEST(subtasks_are_judged_apart),
+          TEST(records_after_a_gap_must_be_written_again),
+          TEST(an_ordering_key_stays_in_one_partition))

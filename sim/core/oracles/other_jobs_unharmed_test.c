@@ -15,12 +15,15 @@ static enum verdict verdict_of(enum journal_kind kind, uint32_t resource, bool b
     return kit_end(&kit, RUN_END_COMPLETE);
 }
 
-UNIT_TEST(only_the_sink_s_harm_to_another_job_is_a_violation)
+static void only_the_sink_s_harm_to_another_job_is_a_violation(void **state)
 {
     static const enum journal_kind harms[] = {WORLD_REMOVED, WORLD_REPLACED, WORLD_OVERWRITTEN};
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(harms); i++) {
         assert_int_equal(verdict_of(harms[i], 1, true), VERDICT_VIOLATION);
         assert_int_equal(verdict_of(harms[i], 2, true), VERDICT_OK);
         assert_int_equal(verdict_of(harms[i], 1, false), VERDICT_OK);
     }
 }
+
+TEST_MAIN(oracle_other_jobs_unharmed, TEST(only_the_sink_s_harm_to_another_job_is_a_violation))

@@ -22,8 +22,9 @@ static void expect(const struct kit *kit, const char *words)
 }
 
 /* Goal: negative control: retry of a commit, crash, restore elsewhere, commit again. */
-UNIT_TEST(the_whole_way_is_lawful)
+static void the_whole_way_is_lawful(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -38,8 +39,9 @@ UNIT_TEST(the_whole_way_is_lawful)
 }
 
 /* Goal: what no completed checkpoint holds vanishes, and the record is staged anew. */
-UNIT_TEST(a_rolled_back_envelope_vanishes)
+static void a_rolled_back_envelope_vanishes(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_restart(&kit, 0);
@@ -51,8 +53,9 @@ UNIT_TEST(a_rolled_back_envelope_vanishes)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(a_key_may_be_staged_anew_by_another_attempt)
+static void a_key_may_be_staged_anew_by_another_attempt(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_restart(&kit, 0);
@@ -60,16 +63,18 @@ UNIT_TEST(a_key_may_be_staged_anew_by_another_attempt)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(received_twice_is_in_two_places)
+static void received_twice_is_in_two_places(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_envelope(&kit, HOST_RECEIVED, 21);
     expect(&kit, "twice");
 }
 
-UNIT_TEST(received_without_a_staging_is_a_violation)
+static void received_without_a_staging_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_restart(&kit, 0);
@@ -78,8 +83,9 @@ UNIT_TEST(received_without_a_staging_is_a_violation)
 }
 
 /* Goal: mutant m-cs-21: writer and committer both restore it. */
-UNIT_TEST(staged_beside_the_restored_one_is_in_two_places)
+static void staged_beside_the_restored_one_is_in_two_places(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -89,8 +95,9 @@ UNIT_TEST(staged_beside_the_restored_one_is_in_two_places)
     expect(&kit, "still hold it");
 }
 
-UNIT_TEST(staged_again_after_its_end_is_a_violation)
+static void staged_again_after_its_end_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -100,8 +107,9 @@ UNIT_TEST(staged_again_after_its_end_is_a_violation)
     expect(&kit, "again");
 }
 
-UNIT_TEST(restored_twice_is_in_two_places)
+static void restored_twice_is_in_two_places(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -111,8 +119,9 @@ UNIT_TEST(restored_twice_is_in_two_places)
     expect(&kit, "restored twice");
 }
 
-UNIT_TEST(restored_from_elsewhere_is_a_violation)
+static void restored_from_elsewhere_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 0, NULL);
@@ -121,8 +130,9 @@ UNIT_TEST(restored_from_elsewhere_is_a_violation)
     expect(&kit, "not in the restored checkpoint");
 }
 
-UNIT_TEST(restored_without_any_staging_is_a_violation)
+static void restored_without_any_staging_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_envelope(&kit, HOST_RESTORED, 33);
@@ -130,8 +140,9 @@ UNIT_TEST(restored_without_any_staging_is_a_violation)
 }
 
 /* Goal: an envelope that its checkpoint holds and no subtask restores is lost. */
-UNIT_TEST(not_restored_is_lost)
+static void not_restored_is_lost(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -141,8 +152,9 @@ UNIT_TEST(not_restored_is_lost)
     expect(&kit, "did not restore");
 }
 
-UNIT_TEST(a_request_list_names_only_what_is_held)
+static void a_request_list_names_only_what_is_held(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -151,8 +163,9 @@ UNIT_TEST(a_request_list_names_only_what_is_held)
     expect(&kit, "not pending");
 }
 
-UNIT_TEST(finalised_twice_is_a_violation)
+static void finalised_twice_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_envelope(&kit, HOST_FINALISED, 21);
@@ -160,24 +173,27 @@ UNIT_TEST(finalised_twice_is_a_violation)
     expect(&kit, "finalised");
 }
 
-UNIT_TEST(left_behind_at_the_end_is_lost)
+static void left_behind_at_the_end_is_lost(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
 }
 
 /* Goal: in an unfinished run envelopes may still be anywhere. */
-UNIT_TEST(an_unfinished_run_may_hold_envelopes)
+static void an_unfinished_run_may_hold_envelopes(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_fail(&kit, SINK_REASON_SERVICE), VERDICT_OK);
 }
 
 /* Goal: two records of one key share a name; their ways cannot be told apart. */
-UNIT_TEST(two_records_of_one_key_are_not_judged)
+static void two_records_of_one_key_are_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.keyed = true;
@@ -189,8 +205,9 @@ UNIT_TEST(two_records_of_one_key_are_not_judged)
 }
 
 /* Goal: what a replaced attempt still does to its envelopes is of no timeline. */
-UNIT_TEST(a_replaced_attempt_owns_nothing)
+static void a_replaced_attempt_owns_nothing(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -211,8 +228,9 @@ UNIT_TEST(a_replaced_attempt_owns_nothing)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(received_without_any_staging_is_a_violation)
+static void received_without_any_staging_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_envelope(&kit, HOST_RECEIVED, 33);
@@ -220,8 +238,9 @@ UNIT_TEST(received_without_any_staging_is_a_violation)
 }
 
 /* Goal: a checkpoint that lists an envelope twice still restores it once. */
-UNIT_TEST(listed_twice_is_restored_once)
+static void listed_twice_is_restored_once(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 21, 0});
@@ -234,8 +253,9 @@ UNIT_TEST(listed_twice_is_restored_once)
 }
 
 /* Goal: a shared name is excused for keys only, and for other records only. */
-UNIT_TEST(an_unkeyed_name_is_not_shared)
+static void an_unkeyed_name_is_not_shared(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_stage(&kit, 2, 21);
@@ -250,8 +270,9 @@ UNIT_TEST(an_unkeyed_name_is_not_shared)
 }
 
 /* Goal: of a shared name one envelope is held at a time, so that the end finds nothing left. */
-UNIT_TEST(a_shared_name_is_held_once)
+static void a_shared_name_is_held_once(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.keyed = true;
@@ -262,3 +283,26 @@ UNIT_TEST(a_shared_name_is_held_once)
     kit_envelope(&kit, HOST_FINALISED, 21);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_ownership,
+          TEST(the_whole_way_is_lawful),
+          TEST(a_rolled_back_envelope_vanishes),
+          TEST(a_key_may_be_staged_anew_by_another_attempt),
+          TEST(received_twice_is_in_two_places),
+          TEST(received_without_a_staging_is_a_violation),
+          TEST(staged_beside_the_restored_one_is_in_two_places),
+          TEST(staged_again_after_its_end_is_a_violation),
+          TEST(restored_twice_is_in_two_places),
+          TEST(restored_from_elsewhere_is_a_violation),
+          TEST(restored_without_any_staging_is_a_violation),
+          TEST(not_restored_is_lost),
+          TEST(a_request_list_names_only_what_is_held),
+          TEST(finalised_twice_is_a_violation),
+          TEST(left_behind_at_the_end_is_lost),
+          TEST(an_unfinished_run_may_hold_envelopes),
+          TEST(two_records_of_one_key_are_not_judged),
+          TEST(a_replaced_attempt_owns_nothing),
+          TEST(received_without_any_staging_is_a_violation),
+          TEST(listed_twice_is_restored_once),
+          TEST(an_unkeyed_name_is_not_shared),
+          TEST(a_shared_name_is_held_once))

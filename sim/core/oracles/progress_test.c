@@ -11,24 +11,32 @@ static void prepare(struct kit *kit)
     kit_start(kit);
 }
 
-UNIT_TEST(finished_work_is_progress)
+static void finished_work_is_progress(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_restart(&kit, 0);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(a_declared_error_is_no_progress)
+static void a_declared_error_is_no_progress(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_fail(&kit, SINK_REASON_EXPIRED), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(stuck_is_no_progress)
+static void stuck_is_no_progress(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_STUCK), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_progress,
+          TEST(finished_work_is_progress),
+          TEST(a_declared_error_is_no_progress),
+          TEST(stuck_is_no_progress))

@@ -18,8 +18,9 @@ static void answer_barrier(struct kit *kit)
 }
 
 /* Goal: every way for a request to end. */
-UNIT_TEST(ended_requests_are_fine)
+static void ended_requests_are_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const enum journal_kind ends[] = {WIRE_ANSWERED, WIRE_CANCELLED, WIRE_DROPPED, WIRE_EXPIRED};
@@ -33,8 +34,9 @@ UNIT_TEST(ended_requests_are_fine)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(an_open_request_is_a_violation)
+static void an_open_request_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_answer(&kit, kit_send(&kit, kit_writer, 0));
@@ -45,8 +47,9 @@ UNIT_TEST(an_open_request_is_a_violation)
 }
 
 /* Goal: mutant m-ct-11: the policy still writes letters. */
-UNIT_TEST(an_open_request_of_the_policy_is_a_violation)
+static void an_open_request_of_the_policy_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     (void)kit_send(&kit, kit_policy, 0);
@@ -55,8 +58,9 @@ UNIT_TEST(an_open_request_of_the_policy_is_a_violation)
 }
 
 /* Goal: requests of a lost attempt, and of another writer, are not this writer's. */
-UNIT_TEST(requests_of_others_are_fine)
+static void requests_of_others_are_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t lost = kit_send(&kit, kit_writer, 0);
@@ -69,8 +73,9 @@ UNIT_TEST(requests_of_others_are_fine)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(staged_sinks_are_not_judged)
+static void staged_sinks_are_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.staged = true;
@@ -78,3 +83,10 @@ UNIT_TEST(staged_sinks_are_not_judged)
     answer_barrier(&kit);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_quiescent_at_barrier,
+          TEST(ended_requests_are_fine),
+          TEST(an_open_request_is_a_violation),
+          TEST(an_open_request_of_the_policy_is_a_violation),
+          TEST(requests_of_others_are_fine),
+          TEST(staged_sinks_are_not_judged))

@@ -22,9 +22,10 @@ static void overwrite(struct kit *kit, record_id victim, record_id writer, uint3
     kit_effect(kit, WORLD_OVERWRITTEN, victim, resource, request);
 }
 
-UNIT_TEST(a_record_that_another_key_overwrites_is_lost)
+static void a_record_that_another_key_overwrites_is_lost(void **state)
 {
     struct kit kit;
+    (void)state;
     prepare(&kit);
     overwrite(&kit, 1, 2, 1);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
@@ -33,17 +34,19 @@ UNIT_TEST(a_record_that_another_key_overwrites_is_lost)
     assert_int_equal(kit_finding(&kit)->resource, 1);
 }
 
-UNIT_TEST(an_update_of_its_key_is_no_loss)
+static void an_update_of_its_key_is_no_loss(void **state)
 {
     struct kit kit;
+    (void)state;
     prepare(&kit);
     overwrite(&kit, 1, 3, 1);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(a_record_survives_in_any_one_place)
+static void a_record_survives_in_any_one_place(void **state)
 {
     struct kit kit;
+    (void)state;
     for (uint32_t overwritten = 1; overwritten <= 3; overwritten++) {
         prepare(&kit);
         kit_deliver(&kit, 1, 0, 2);
@@ -61,9 +64,10 @@ UNIT_TEST(a_record_survives_in_any_one_place)
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(a_failed_job_owes_only_checkpointed_records)
+static void a_failed_job_owes_only_checkpointed_records(void **state)
 {
     struct kit kit;
+    (void)state;
     for (uint32_t covered = 0; covered <= 1; covered++) {
         prepare(&kit);
         (void)kit_checkpoint(&kit, covered, NULL);
@@ -73,12 +77,20 @@ UNIT_TEST(a_failed_job_owes_only_checkpointed_records)
     }
 }
 
-UNIT_TEST(a_real_clients_delete_is_not_taken_for_the_write_before_it)
+static void a_real_clients_delete_is_not_taken_for_the_write_before_it(void **state)
 {
     struct kit kit;
+    (void)state;
     prepare(&kit);
     kit.log.by_key = true;
     kit_deliver(&kit, 2, 0, 2);
     kit_effect(&kit, WORLD_OVERWRITTEN, 1, 1, kit_send(&kit, kit_writer, 0));
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_record_survives,
+          TEST(a_record_that_another_key_overwrites_is_lost),
+          TEST(an_update_of_its_key_is_no_loss),
+          TEST(a_record_survives_in_any_one_place),
+          TEST(a_failed_job_owes_only_checkpointed_records),
+          TEST(a_real_clients_delete_is_not_taken_for_the_write_before_it))

@@ -25,8 +25,9 @@ static void send_to(struct kit *kit, uint16_t service, uint8_t method)
                                           .request = kit->requests});
 }
 
-UNIT_TEST(readings_and_a_declared_end_are_a_refusal)
+static void readings_and_a_declared_end_are_a_refusal(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     send_to(&kit, KIT_TARGET, READ);
@@ -36,8 +37,9 @@ UNIT_TEST(readings_and_a_declared_end_are_a_refusal)
     assert_int_equal(kit_fail(&kit, SINK_REASON_CONFIG), VERDICT_OK);
 }
 
-UNIT_TEST(a_data_request_is_a_violation)
+static void a_data_request_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     send_to(&kit, KIT_TARGET, 1);
@@ -47,8 +49,9 @@ UNIT_TEST(a_data_request_is_a_violation)
 
 /* Goal: whatever the sink calls is judged, and readings are those of the target only. Method: a second
  * service of the sink's, and the method's number there. */
-UNIT_TEST(a_request_to_a_further_service_is_a_violation)
+static void a_request_to_a_further_service_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.facts.sink_services |= UINT32_C(1) << KIT_FURTHER;
@@ -58,19 +61,28 @@ UNIT_TEST(a_request_to_a_further_service_is_a_violation)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(an_effect_is_a_violation)
+static void an_effect_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_effect(&kit, WORLD_CREATED, 1, 1, 0);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_job_that_goes_on_is_a_violation)
+static void a_job_that_goes_on_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_VIOLATION);
     prepare(&kit);
     assert_int_equal(kit_fail(&kit, SINK_REASON_MEMORY), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_refused,
+          TEST(readings_and_a_declared_end_are_a_refusal),
+          TEST(a_data_request_is_a_violation),
+          TEST(a_request_to_a_further_service_is_a_violation),
+          TEST(an_effect_is_a_violation),
+          TEST(a_job_that_goes_on_is_a_violation))

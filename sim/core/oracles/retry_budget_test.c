@@ -28,8 +28,9 @@ static void fail_after(struct kit *kit, nanos pause, uint8_t code)
     end(kit, kit_send(kit, kit_writer, 21), WIRE_ANSWERED, code);
 }
 
-UNIT_TEST(as_many_as_configured_are_fine)
+static void as_many_as_configured_are_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     fail_after(&kit, 0, PORT_UNAVAILABLE);
@@ -39,8 +40,9 @@ UNIT_TEST(as_many_as_configured_are_fine)
     assert_int_equal(kit_end(&kit, RUN_END_FAILED), VERDICT_OK);
 }
 
-UNIT_TEST(one_attempt_more_is_a_violation)
+static void one_attempt_more_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const nanos pauses[] = {0, MS(100), MS(200), MS(300)};
@@ -54,8 +56,9 @@ UNIT_TEST(one_attempt_more_is_a_violation)
 }
 
 /* Goal: a NOT_FOUND uses nothing of the other budget, and the other way round. */
-UNIT_TEST(the_budgets_are_apart)
+static void the_budgets_are_apart(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     fail_after(&kit, 0, PORT_UNAVAILABLE);
@@ -81,22 +84,25 @@ static enum verdict second_after(nanos pause, bool pause_is_injected)
     return kit_verdict(&kit);
 }
 
-UNIT_TEST(the_edges_belong_to_the_pause)
+static void the_edges_belong_to_the_pause(void **state)
 {
+    (void)state;
     assert_int_equal(second_after(MS(75) - 1, false), VERDICT_VIOLATION);
     assert_int_equal(second_after(MS(75), false), VERDICT_OK);
     assert_int_equal(second_after(MS(125), false), VERDICT_OK);
     assert_int_equal(second_after(MS(125) + 1, false), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(who_is_held_up_may_be_late_and_never_early)
+static void who_is_held_up_may_be_late_and_never_early(void **state)
 {
+    (void)state;
     assert_int_equal(second_after(MS(500), true), VERDICT_OK);
     assert_int_equal(second_after(MS(74), true), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_request_without_answer_is_a_transient_failure)
+static void a_request_without_answer_is_a_transient_failure(void **state)
 {
+    (void)state;
     const enum journal_kind ends[] = {WIRE_CANCELLED, WIRE_DROPPED, WIRE_EXPIRED};
     for (size_t index = 0; index < ARRAY_COUNT(ends); index++) {
         struct kit kit;
@@ -108,8 +114,9 @@ UNIT_TEST(a_request_without_answer_is_a_transient_failure)
     }
 }
 
-UNIT_TEST(a_new_life_and_a_success_start_anew)
+static void a_new_life_and_a_success_start_anew(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     fail_after(&kit, 0, PORT_UNAVAILABLE);
@@ -121,8 +128,9 @@ UNIT_TEST(a_new_life_and_a_success_start_anew)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(equal_bytes_side_by_side_and_the_policy_are_not_judged)
+static void equal_bytes_side_by_side_and_the_policy_are_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t first = kit_send(&kit, kit_writer, 21);
@@ -136,8 +144,9 @@ UNIT_TEST(equal_bytes_side_by_side_and_the_policy_are_not_judged)
 }
 
 /* Goal: what has no identity is told apart by its bytes alone. */
-UNIT_TEST(a_request_without_an_identity_has_the_same_edges)
+static void a_request_without_an_identity_has_the_same_edges(void **state)
 {
+    (void)state;
     for (uint32_t late = 0; late < 2; late++) {
         struct kit kit;
         prepare(&kit);
@@ -149,8 +158,9 @@ UNIT_TEST(a_request_without_an_identity_has_the_same_edges)
 }
 
 /* Goal: of two ends of a request, as a cancelled one has them, the first one counts. */
-UNIT_TEST(a_request_fails_once)
+static void a_request_fails_once(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t request = kit_send(&kit, kit_writer, 21);
@@ -163,8 +173,9 @@ UNIT_TEST(a_request_fails_once)
 
 /* Goal: the second of equal requests is judged by the first one's failure, also where the first one
  * was still open in another life. */
-UNIT_TEST(another_life_of_an_identity_is_another_account)
+static void another_life_of_an_identity_is_another_account(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t first = kit_send(&kit, kit_writer, 21);
@@ -203,8 +214,9 @@ static enum verdict bounded(uint32_t attempts, nanos backoff, uint64_t end, enum
     return kit_verdict(&kit);
 }
 
-UNIT_TEST(a_bound_limits_attempts_and_backoff_but_not_reconnects)
+static void a_bound_limits_attempts_and_backoff_but_not_reconnects(void **state)
 {
+    (void)state;
     assert_int_equal(bounded(3, MS(10), 0, PORT_UNAVAILABLE), VERDICT_OK);
     assert_int_equal(bounded(4, MS(10), 0, PORT_UNAVAILABLE), VERDICT_VIOLATION);
     assert_int_equal(bounded(2, MS(9), 0, PORT_UNAVAILABLE), VERDICT_VIOLATION);
@@ -212,3 +224,17 @@ UNIT_TEST(a_bound_limits_attempts_and_backoff_but_not_reconnects)
     assert_int_equal(bounded(5, MS(10), 0, PORT_NOT_FOUND), VERDICT_OK);
     assert_int_equal(bounded(6, MS(10), 0, PORT_NOT_FOUND), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_retry_budget,
+          TEST(as_many_as_configured_are_fine),
+          TEST(one_attempt_more_is_a_violation),
+          TEST(the_budgets_are_apart),
+          TEST(the_edges_belong_to_the_pause),
+          TEST(who_is_held_up_may_be_late_and_never_early),
+          TEST(a_request_without_answer_is_a_transient_failure),
+          TEST(a_new_life_and_a_success_start_anew),
+          TEST(equal_bytes_side_by_side_and_the_policy_are_not_judged),
+          TEST(a_request_without_an_identity_has_the_same_edges),
+          TEST(a_request_fails_once),
+          TEST(another_life_of_an_identity_is_another_account),
+          TEST(a_bound_limits_attempts_and_backoff_but_not_reconnects))

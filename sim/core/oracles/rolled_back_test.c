@@ -18,8 +18,11 @@ static enum verdict restore(uint32_t checkpoint)
     return kit_verdict(&kit);
 }
 
-UNIT_TEST(only_the_latest_checkpoint_matches_the_destination)
+static void only_the_latest_checkpoint_matches_the_destination(void **state)
 {
+    (void)state;
     assert_int_equal(restore(2), VERDICT_OK);
     assert_int_equal(restore(1), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(oracle_rolled_back, TEST(only_the_latest_checkpoint_matches_the_destination))

@@ -25,8 +25,9 @@ static void configure(struct kit *kit, enum configured what, lane by, uint16_t s
                                           .request = request});
 }
 
-UNIT_TEST(what_is_allowed_is_fine)
+static void what_is_allowed_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, FORBIDS(CHANGED) | FORBIDS(REMOVED));
     configure(&kit, CONFIGURED_CREATED, kit_writer, KIT_TARGET);
@@ -34,8 +35,9 @@ UNIT_TEST(what_is_allowed_is_fine)
 }
 
 /* Goal: each kind is forbidden by itself. Method: forbid one and do it. */
-UNIT_TEST(what_is_forbidden_is_a_violation)
+static void what_is_forbidden_is_a_violation(void **state)
 {
+    (void)state;
     for (uint32_t what = CONFIGURED_CREATED; what < CONFIGURED_COUNT; what++) {
         struct kit kit;
         prepare(&kit, UINT32_C(1) << what);
@@ -46,8 +48,9 @@ UNIT_TEST(what_is_forbidden_is_a_violation)
 }
 
 /* Goal: only the sink is held to it, and only at its own service. */
-UNIT_TEST(what_others_do_is_theirs)
+static void what_others_do_is_theirs(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit, FORBIDS(CREATED));
     configure(&kit, CONFIGURED_CREATED, kit_policy, KIT_TARGET);
@@ -75,8 +78,9 @@ static void declare(struct kit *kit, uint64_t value, lane by)
 
 /* Goal: what is declared is so. Method: what it is set to is what is asked for, is another, is nobody's
  * concern, is declared by somebody else. */
-UNIT_TEST(what_is_declared_must_be_so)
+static void what_is_declared_must_be_so(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_scope);
     kit.facts.declared = 5;
@@ -95,8 +99,9 @@ UNIT_TEST(what_is_declared_must_be_so)
 }
 
 /* Goal: a record is in its destination, or below it; a name that only begins alike is another. */
-UNIT_TEST(a_record_belongs_in_its_own_destination)
+static void a_record_belongs_in_its_own_destination(void **state)
 {
+    (void)state;
     static const struct {
         const char *resource;
         enum verdict verdict;
@@ -122,3 +127,10 @@ UNIT_TEST(a_record_belongs_in_its_own_destination)
         assert_int_equal(kit_verdict(&kit), cases[i].verdict);
     }
 }
+
+TEST_MAIN(oracle_scope,
+          TEST(what_is_allowed_is_fine),
+          TEST(what_is_forbidden_is_a_violation),
+          TEST(what_others_do_is_theirs),
+          TEST(what_is_declared_must_be_so),
+          TEST(a_record_belongs_in_its_own_destination))

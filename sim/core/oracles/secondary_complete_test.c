@@ -21,8 +21,9 @@ static enum finding_class class_of(uint32_t writes, uint32_t entries, record_id 
     return (enum finding_class)kit_finding(&kit)->class;
 }
 
-UNIT_TEST(each_stored_record_has_an_entry_and_no_more_than_writes)
+static void each_stored_record_has_an_entry_and_no_more_than_writes(void **state)
 {
+    (void)state;
     assert_int_equal(class_of(0, 0, 1), FINDING_NONE);
     assert_int_equal(class_of(1, 1, 1), FINDING_NONE);
     assert_int_equal(class_of(2, 1, 1), FINDING_NONE);
@@ -34,10 +35,15 @@ UNIT_TEST(each_stored_record_has_an_entry_and_no_more_than_writes)
     assert_int_equal(class_of(1, 1, 0), FINDING_CORRUPT);
 }
 
-UNIT_TEST(a_sink_without_one_is_not_judged)
+static void a_sink_without_one_is_not_judged(void **state)
 {
     struct kit kit;
+    (void)state;
     kit_init(&kit, &oracle_secondary_complete);
     kit_start(&kit);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_NOT_JUDGED);
 }
+
+TEST_MAIN(oracle_secondary_complete,
+          TEST(each_stored_record_has_an_entry_and_no_more_than_writes),
+          TEST(a_sink_without_one_is_not_judged))

@@ -13,8 +13,9 @@ static void prepare(struct kit *kit)
     kit_stage(kit, 1, 21);
 }
 
-UNIT_TEST(a_granted_envelope_may_be_sent_and_retried)
+static void a_granted_envelope_may_be_sent_and_retried(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -24,8 +25,9 @@ UNIT_TEST(a_granted_envelope_may_be_sent_and_retried)
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
 
-UNIT_TEST(a_restored_envelope_may_be_sent)
+static void a_restored_envelope_may_be_sent(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -37,8 +39,9 @@ UNIT_TEST(a_restored_envelope_may_be_sent)
 }
 
 /* Goal: mutant m-cs-01. */
-UNIT_TEST(a_request_before_the_request_list_is_early)
+static void a_request_before_the_request_list_is_early(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -48,8 +51,9 @@ UNIT_TEST(a_request_before_the_request_list_is_early)
 }
 
 /* Goal: a request list before the completion grants nothing. */
-UNIT_TEST(a_request_list_before_the_completion_grants_nothing)
+static void a_request_list_before_the_completion_grants_nothing(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_envelope(&kit, HOST_COMMIT_REQUEST, 21);
@@ -58,8 +62,9 @@ UNIT_TEST(a_request_list_before_the_completion_grants_nothing)
 }
 
 /* Goal: committables of an aborted checkpoint go with the next one that completes (C3). */
-UNIT_TEST(a_later_checkpoint_frees_an_earlier_envelope)
+static void a_later_checkpoint_frees_an_earlier_envelope(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit.staged[22] = kit.staged[21];
@@ -71,8 +76,9 @@ UNIT_TEST(a_later_checkpoint_frees_an_earlier_envelope)
 }
 
 /* Goal: the grant is the attempt's own: its successor needs the restore, it itself keeps it. */
-UNIT_TEST(a_grant_holds_for_its_attempt)
+static void a_grant_holds_for_its_attempt(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, 1, (uint32_t[]){21, 0});
@@ -89,8 +95,9 @@ UNIT_TEST(a_grant_holds_for_its_attempt)
 
 /* Goal: a replaced attempt that still runs sends the staging it was granted, though another attempt
  * has staged the identity again; what it was never granted, it may not send. */
-UNIT_TEST(a_zombie_is_judged_by_the_staging_it_knew)
+static void a_zombie_is_judged_by_the_staging_it_knew(void **state)
 {
+    (void)state;
     for (uint32_t granted = 0; granted < 2; granted++) {
         struct kit kit;
         prepare(&kit);
@@ -107,8 +114,9 @@ UNIT_TEST(a_zombie_is_judged_by_the_staging_it_knew)
     }
 }
 
-UNIT_TEST(an_identity_that_was_never_staged_is_a_violation)
+static void an_identity_that_was_never_staged_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     (void)kit_send(&kit, kit_committer, 33);
@@ -117,8 +125,9 @@ UNIT_TEST(an_identity_that_was_never_staged_is_a_violation)
 
 /* Goal: a readback, and the policy's requests, are no data requests. */
 /* Goal: negative control: a request that is of many envelopes has an identity that none of them has. */
-UNIT_TEST(an_identity_of_its_own_says_nothing_of_envelopes)
+static void an_identity_of_its_own_says_nothing_of_envelopes(void **state)
 {
+    (void)state;
     struct kit kit;
     kit_init(&kit, &oracle_staged_silence);
     kit.facts.staged = true;
@@ -128,11 +137,24 @@ UNIT_TEST(an_identity_of_its_own_says_nothing_of_envelopes)
     assert_int_equal(kit_verdict(&kit), VERDICT_NOT_JUDGED);
 }
 
-UNIT_TEST(other_requests_may_leave_at_any_time)
+static void other_requests_may_leave_at_any_time(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     (void)kit_send(&kit, kit_committer, 0);
     (void)kit_send(&kit, kit_policy, 21);
     assert_int_equal(kit_verdict(&kit), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_staged_silence,
+          TEST(a_granted_envelope_may_be_sent_and_retried),
+          TEST(a_restored_envelope_may_be_sent),
+          TEST(a_request_before_the_request_list_is_early),
+          TEST(a_request_list_before_the_completion_grants_nothing),
+          TEST(a_later_checkpoint_frees_an_earlier_envelope),
+          TEST(a_grant_holds_for_its_attempt),
+          TEST(a_zombie_is_judged_by_the_staging_it_knew),
+          TEST(an_identity_that_was_never_staged_is_a_violation),
+          TEST(an_identity_of_its_own_says_nothing_of_envelopes),
+          TEST(other_requests_may_leave_at_any_time))

@@ -20,25 +20,29 @@ static enum verdict verdict_of_death(enum fault_kind before, enum run_end end)
     return kit_end(&kit, end);
 }
 
-UNIT_TEST(a_later_fault_does_not_excuse_a_death)
+static void a_later_fault_does_not_excuse_a_death(void **state)
 {
+    (void)state;
     assert_int_equal(verdict_of_death(FAULT_NONE, RUN_END_COMPLETE), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_task_may_die_of_more_than_one_transient_failure)
+static void a_task_may_die_of_more_than_one_transient_failure(void **state)
 {
+    (void)state;
     assert_int_equal(verdict_of_death(FAULT_OUTAGE, RUN_END_COMPLETE), VERDICT_OK);
     assert_int_equal(verdict_of_death(FAULT_ZOMBIE, RUN_END_COMPLETE), VERDICT_OK);
     assert_int_equal(verdict_of_death(FAULT_CRASH, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(a_restart_loop_is_left_to_liveness)
+static void a_restart_loop_is_left_to_liveness(void **state)
 {
+    (void)state;
     assert_int_equal(verdict_of_death(FAULT_NONE, RUN_END_FAILED), VERDICT_OK);
 }
 
-UNIT_TEST(a_timeout_counts_as_a_failure)
+static void a_timeout_counts_as_a_failure(void **state)
 {
+    (void)state;
     for (uint32_t timeouts = 1; timeouts <= 2; timeouts++) {
         struct kit kit;
         kit_init(&kit, &oracle_task_survives);
@@ -56,3 +60,9 @@ UNIT_TEST(a_timeout_counts_as_a_failure)
                          timeouts == 1 ? VERDICT_VIOLATION : VERDICT_OK);
     }
 }
+
+TEST_MAIN(oracle_task_survives,
+          TEST(a_timeout_counts_as_a_failure),
+          TEST(a_later_fault_does_not_excuse_a_death),
+          TEST(a_task_may_die_of_more_than_one_transient_failure),
+          TEST(a_restart_loop_is_left_to_liveness))

@@ -15,8 +15,9 @@ static void cover(struct kit *kit)
     kit_deliver(kit, 1, 0, 11);
 }
 
-UNIT_TEST(a_record_must_be_readable_at_the_first_checkpoint_after_the_bound)
+static void a_record_must_be_readable_at_the_first_checkpoint_after_the_bound(void **state)
 {
+    (void)state;
     struct kit kit;
     cover(&kit);
     kit_wait(&kit, SECONDS(60));
@@ -28,8 +29,9 @@ UNIT_TEST(a_record_must_be_readable_at_the_first_checkpoint_after_the_bound)
     assert_int_equal(kit_finding(&kit)->subject, 2);
 }
 
-UNIT_TEST(a_late_record_counts_without_a_further_checkpoint)
+static void a_late_record_counts_without_a_further_checkpoint(void **state)
 {
+    (void)state;
     for (uint32_t seconds = 60; seconds <= 61; seconds++) {
         struct kit kit;
         cover(&kit);
@@ -42,8 +44,9 @@ UNIT_TEST(a_late_record_counts_without_a_further_checkpoint)
     }
 }
 
-UNIT_TEST(the_time_counts_from_the_end_of_the_last_fault)
+static void the_time_counts_from_the_end_of_the_last_fault(void **state)
 {
+    (void)state;
     struct kit kit;
     cover(&kit);
     kit_wait(&kit, SECONDS(50));
@@ -56,8 +59,9 @@ UNIT_TEST(the_time_counts_from_the_end_of_the_last_fault)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(no_time_counts_once_the_job_has_failed_for_good)
+static void no_time_counts_once_the_job_has_failed_for_good(void **state)
 {
+    (void)state;
     struct kit kit;
     cover(&kit);
     kit_note(&kit, (struct journal_entry){.kind = HOST_JOB_FAILED});
@@ -80,9 +84,17 @@ static enum verdict verdict_of_drain(uint32_t accepted, nanos wait)
 }
 
 /* Goal: neither the end of a bounded input nor an idle source is taken for that. */
-UNIT_TEST(without_checkpoints_a_record_must_not_wait_for_the_drain)
+static void without_checkpoints_a_record_must_not_wait_for_the_drain(void **state)
 {
+    (void)state;
     assert_int_equal(verdict_of_drain(KIT_RECORDS, SECONDS(61)), VERDICT_VIOLATION);
     assert_int_equal(verdict_of_drain(KIT_RECORDS, 0), VERDICT_OK);
     assert_int_equal(verdict_of_drain(1, SECONDS(61)), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_timely_output,
+          TEST(without_checkpoints_a_record_must_not_wait_for_the_drain),
+          TEST(no_time_counts_once_the_job_has_failed_for_good),
+          TEST(a_record_must_be_readable_at_the_first_checkpoint_after_the_bound),
+          TEST(a_late_record_counts_without_a_further_checkpoint),
+          TEST(the_time_counts_from_the_end_of_the_last_fault))

@@ -26,8 +26,9 @@ static enum verdict verdict_of(nanos busy, nanos idle, bool has_fault)
     return kit_verdict(&kit);
 }
 
-UNIT_TEST(only_idle_time_after_the_delay_counts)
+static void only_idle_time_after_the_delay_counts(void **state)
 {
+    (void)state;
     assert_int_equal(verdict_of(0, MS(100), false), VERDICT_OK);
     assert_int_equal(verdict_of(MS(60), MS(40), false), VERDICT_OK);
     assert_int_equal(verdict_of(SECONDS(5), 0, false), VERDICT_OK);
@@ -36,7 +37,12 @@ UNIT_TEST(only_idle_time_after_the_delay_counts)
     assert_int_equal(verdict_of(SECONDS(5), MS(20), false), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_backoff_after_a_fault_is_lawful)
+static void a_backoff_after_a_fault_is_lawful(void **state)
 {
+    (void)state;
     assert_int_equal(verdict_of(0, SECONDS(5), true), VERDICT_OK);
 }
+
+TEST_MAIN(oracle_timely_send,
+          TEST(only_idle_time_after_the_delay_counts),
+          TEST(a_backoff_after_a_fault_is_lawful))

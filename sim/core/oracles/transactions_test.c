@@ -36,8 +36,9 @@ static enum verdict abandon(const struct oracle_type *type, bool after_restart)
     return kit_end(&kit, RUN_END_COMPLETE);
 }
 
-UNIT_TEST(only_a_replaced_attempt_may_abandon_a_transaction)
+static void only_a_replaced_attempt_may_abandon_a_transaction(void **state)
 {
+    (void)state;
     assert_int_equal(abandon(&oracle_no_expiry, false), VERDICT_VIOLATION);
     assert_int_equal(abandon(&oracle_no_expiry, true), VERDICT_OK);
     assert_int_equal(abandon(&oracle_no_leak, false), VERDICT_VIOLATION);
@@ -56,8 +57,9 @@ static enum verdict stall(nanos length)
     return kit_end(&kit, RUN_END_COMPLETE);
 }
 
-UNIT_TEST(a_stall_may_reach_its_bound)
+static void a_stall_may_reach_its_bound(void **state)
 {
+    (void)state;
     assert_int_equal(stall(SECONDS(2)), VERDICT_OK);
     assert_int_equal(stall(SECONDS(2) + 1), VERDICT_VIOLATION);
     assert_int_equal(stall(TIME_NEVER), VERDICT_VIOLATION);
@@ -66,8 +68,9 @@ UNIT_TEST(a_stall_may_reach_its_bound)
     assert_int_equal(kit_end(&alone, RUN_END_COMPLETE), VERDICT_INCONCLUSIVE);
 }
 
-UNIT_TEST(only_another_partition_may_follow_later)
+static void only_another_partition_may_follow_later(void **state)
 {
+    (void)state;
     struct kit kit;
     start(&kit, &oracle_partition_atomic);
     const uint32_t commit = kit_send(&kit, kit_committer, 0);
@@ -80,8 +83,9 @@ UNIT_TEST(only_another_partition_may_follow_later)
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
 
-UNIT_TEST(a_record_may_be_rewritten_only_with_its_value)
+static void a_record_may_be_rewritten_only_with_its_value(void **state)
 {
+    (void)state;
     struct kit kit;
     start(&kit, &oracle_value_stable);
     struct journal_entry write = {.kind = WORLD_CREATED, .record = 1, .resource = 1, .value = 7};
@@ -93,3 +97,9 @@ UNIT_TEST(a_record_may_be_rewritten_only_with_its_value)
     (void)kit_note(&kit, write);
     assert_int_equal(kit_verdict(&kit), VERDICT_VIOLATION);
 }
+
+TEST_MAIN(transactions,
+          TEST(only_a_replaced_attempt_may_abandon_a_transaction),
+          TEST(a_stall_may_reach_its_bound),
+          TEST(only_another_partition_may_follow_later),
+          TEST(a_record_may_be_rewritten_only_with_its_value))

@@ -16,16 +16,18 @@ static void prepare(struct kit *kit)
     }
 }
 
-UNIT_TEST(every_value_in_place_is_fine)
+static void every_value_in_place_is_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_deliver(&kit, KIT_RECORDS, 0, 30);
     assert_int_equal(kit_end(&kit, RUN_END_COMPLETE), VERDICT_OK);
 }
 
-UNIT_TEST(an_effect_that_nothing_explains_is_a_violation)
+static void an_effect_that_nothing_explains_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_effect(&kit, WORLD_REPLACED, 0, 11, 0);
@@ -34,8 +36,9 @@ UNIT_TEST(an_effect_that_nothing_explains_is_a_violation)
 }
 
 /* Goal: a queue or a stream has no value; another service's values are not judged. */
-UNIT_TEST(effects_without_a_value_and_elsewhere_are_fine)
+static void effects_without_a_value_and_elsewhere_are_fine(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     (void)kit_note(&kit, (struct journal_entry){.kind = WORLD_CREATED, .resource = 40});
@@ -46,8 +49,9 @@ UNIT_TEST(effects_without_a_value_and_elsewhere_are_fine)
 }
 
 /* Goal: CT-AL-5: the name was taken, the second record counts as accepted, its value is nowhere. */
-UNIT_TEST(an_accepted_value_that_is_nowhere_is_a_violation)
+static void an_accepted_value_that_is_nowhere_is_a_violation(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     const uint32_t request = kit_send(&kit, kit_writer, 0);
@@ -57,15 +61,17 @@ UNIT_TEST(an_accepted_value_that_is_nowhere_is_a_violation)
     assert_int_equal(kit_finding(&kit)->subject, KIT_RECORDS);
 }
 
-UNIT_TEST(an_unfinished_run_owes_no_value)
+static void an_unfinished_run_owes_no_value(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     assert_int_equal(kit_fail(&kit, SINK_REASON_SERVICE), VERDICT_OK);
 }
 
-UNIT_TEST(a_failed_run_owes_no_covered_value)
+static void a_failed_run_owes_no_covered_value(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_checkpoint(&kit, KIT_RECORDS, NULL);
@@ -73,8 +79,9 @@ UNIT_TEST(a_failed_run_owes_no_covered_value)
 }
 
 /* Goal: only acceptance is a claim about the value. */
-UNIT_TEST(a_value_that_was_not_accepted_is_not_judged)
+static void a_value_that_was_not_accepted_is_not_judged(void **state)
 {
+    (void)state;
     struct kit kit;
     prepare(&kit);
     kit_fail_record(&kit, KIT_RECORDS, SINK_REASON_REJECTED);
@@ -134,8 +141,9 @@ static enum verdict merge_two_writes(struct merge merge)
     return kit_end(&kit, RUN_END_COMPLETE);
 }
 
-UNIT_TEST(a_merged_row_must_be_that_of_its_last_visible_write)
+static void a_merged_row_must_be_that_of_its_last_visible_write(void **state)
 {
+    (void)state;
     assert_int_equal(merge_two_writes((struct merge){"2", "k", 0, false}), VERDICT_OK);
     assert_int_equal(merge_two_writes((struct merge){"1", "k", 0, false}), VERDICT_VIOLATION);
     assert_int_equal(merge_two_writes((struct merge){"1", "k", EFFECT_SHADOWED, false}),
@@ -143,3 +151,13 @@ UNIT_TEST(a_merged_row_must_be_that_of_its_last_visible_write)
     assert_int_equal(merge_two_writes((struct merge){"1", "other", 0, false}), VERDICT_OK);
     assert_int_equal(merge_two_writes((struct merge){"1", "k", 0, true}), VERDICT_INCONCLUSIVE);
 }
+
+TEST_MAIN(oracle_value_intact,
+          TEST(every_value_in_place_is_fine),
+          TEST(an_effect_that_nothing_explains_is_a_violation),
+          TEST(effects_without_a_value_and_elsewhere_are_fine),
+          TEST(an_accepted_value_that_is_nowhere_is_a_violation),
+          TEST(a_merged_row_must_be_that_of_its_last_visible_write),
+          TEST(an_unfinished_run_owes_no_value),
+          TEST(a_failed_run_owes_no_covered_value),
+          TEST(a_value_that_was_not_accepted_is_not_judged))

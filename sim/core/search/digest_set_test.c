@@ -29,8 +29,9 @@ static uint64_t digest_number(uint32_t number)
     }
 }
 
-UNIT_TEST(each_digest_is_new_once)
+static void each_digest_is_new_once(void **state)
 {
+    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct digest_set set;
@@ -50,8 +51,9 @@ UNIT_TEST(each_digest_is_new_once)
 }
 
 /* Goal: no bit of a digest is left out. Method: digests that differ in one bit from each other. */
-UNIT_TEST(every_bit_counts)
+static void every_bit_counts(void **state)
 {
+    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     struct digest_set set;
     digest_set_init(&set, &allocator);
@@ -63,8 +65,9 @@ UNIT_TEST(every_bit_counts)
     digest_set_fini(&set);
 }
 
-UNIT_TEST(without_memory_the_set_stays_as_it_is)
+static void without_memory_the_set_stays_as_it_is(void **state)
 {
+    (void)state;
     struct test_memory memory = {0};
     const struct allocator allocator = test_allocator(&memory);
     struct digest_set set;
@@ -113,8 +116,9 @@ static void give(struct bytes bytes)
     free(data);
 }
 
-UNIT_TEST(what_was_encoded_comes_back)
+static void what_was_encoded_comes_back(void **state)
 {
+    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     struct digest_set set;
     struct digest_set back;
@@ -137,8 +141,9 @@ UNIT_TEST(what_was_encoded_comes_back)
     digest_set_fini(&back);
 }
 
-UNIT_TEST(a_cut_or_doubled_encoding_is_refused)
+static void a_cut_or_doubled_encoding_is_refused(void **state)
 {
+    (void)state;
     const struct allocator allocator = allocator_of_malloc();
     struct digest_set set;
     digest_set_init(&set, &allocator);
@@ -160,3 +165,10 @@ UNIT_TEST(a_cut_or_doubled_encoding_is_refused)
     give(encoded);
     digest_set_fini(&set);
 }
+
+TEST_MAIN(digest_set,
+          TEST(each_digest_is_new_once),
+          TEST(every_bit_counts),
+          TEST(without_memory_the_set_stays_as_it_is),
+          TEST(what_was_encoded_comes_back),
+          TEST(a_cut_or_doubled_encoding_is_refused))

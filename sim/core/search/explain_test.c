@@ -135,7 +135,7 @@ static void explain(struct work *work)
 
 /* Goal: each choice is called what it is. Method: the first of two may be replaced by another value of
  * its draw, by two of its site and by one elsewhere; the second by nothing; a third does nothing. */
-UNIT_TEST(required_one_of_several_and_free_are_told_apart)
+static void required_one_of_several_and_free_are_told_apart(void **state)
 {
     struct world world = {
         .needed = {choice_at(8, 2), choice_at(13, 1)},
@@ -145,6 +145,7 @@ UNIT_TEST(required_one_of_several_and_free_are_told_apart)
     };
     const struct tape_entry idle = choice_at(30, 2);
     struct work *work = work_of(&world, &idle, 1);
+    (void)state;
     explain(work);
     const struct explain_choice *first = &work->result.choices[0];
     assert_int_equal(work->result.choice_count, 3);
@@ -169,7 +170,7 @@ UNIT_TEST(required_one_of_several_and_free_are_told_apart)
 
 /* Goal: the last chance is the last choice that saves the run. Method: two rescues behind the tape's
  * last choice; all single choices behind the later one are tried, and no more. */
-UNIT_TEST(the_last_rescue_is_the_last_chance)
+static void the_last_rescue_is_the_last_chance(void **state)
 {
     struct world world = {
         .needed = {choice_at(8, 2)},
@@ -178,6 +179,7 @@ UNIT_TEST(the_last_rescue_is_the_last_chance)
         .rescue_count = 2,
     };
     struct work *work = work_of(&world, NULL, 0);
+    (void)state;
     explain(work);
     const struct explain_decision *decision = &work->result.decision;
     assert_true(decision->is_found);
@@ -190,10 +192,11 @@ UNIT_TEST(the_last_rescue_is_the_last_chance)
 }
 
 /* Goal: where nothing can save the run any more, its own last choice decided. */
-UNIT_TEST(without_a_rescue_the_last_choice_decides)
+static void without_a_rescue_the_last_choice_decides(void **state)
 {
     struct world world = {.needed = {choice_at(21, 1), choice_at(8, 2)}, .needed_count = 2};
     struct work *work = work_of(&world, NULL, 0);
+    (void)state;
     explain(work);
     const struct explain_decision *decision = &work->result.decision;
     assert_true(decision->is_found);
@@ -204,10 +207,11 @@ UNIT_TEST(without_a_rescue_the_last_choice_decides)
 }
 
 /* Goal: draws behind the violation need no runs. */
-UNIT_TEST(what_comes_behind_the_violation_is_not_tried)
+static void what_comes_behind_the_violation_is_not_tried(void **state)
 {
     struct world world = {.needed = {choice_at(8, 2)}, .needed_count = 1};
     struct work *work = work_of(&world, NULL, 0);
+    (void)state;
     work->options.decided_draw = 12;
     explain(work);
     assert_int_equal(work->result.decision.tried, 3 * 3);
@@ -216,10 +220,11 @@ UNIT_TEST(what_comes_behind_the_violation_is_not_tried)
 }
 
 /* Goal: a run that a limit ended is no rescue and no failure. */
-UNIT_TEST(a_limit_is_unclear)
+static void a_limit_is_unclear(void **state)
 {
     struct world world = {.needed = {choice_at(8, 2)}, .needed_count = 1, .unclear_draw = 33};
     struct work *work = work_of(&world, NULL, 0);
+    (void)state;
     explain(work);
     assert_int_equal(work->result.decision.draw, 8);
     assert_int_equal(work->result.decision.unclear, 3);
@@ -227,8 +232,9 @@ UNIT_TEST(a_limit_is_unclear)
 }
 
 /* Goal: a budget is kept, and what it leaves open is said. Method: every budget up to enough. */
-UNIT_TEST(a_budget_is_kept_and_nothing_more_is_said)
+static void a_budget_is_kept_and_nothing_more_is_said(void **state)
 {
+    (void)state;
     for (uint32_t budget = 1; budget < 300; budget += 7) {
         struct world world = {.needed = {choice_at(8, 2), choice_at(13, 1)}, .needed_count = 2};
         struct work *work = work_of(&world, NULL, 0);
@@ -242,3 +248,11 @@ UNIT_TEST(a_budget_is_kept_and_nothing_more_is_said)
         free(work);
     }
 }
+
+TEST_MAIN(explain,
+          TEST(required_one_of_several_and_free_are_told_apart),
+          TEST(the_last_rescue_is_the_last_chance),
+          TEST(without_a_rescue_the_last_choice_decides),
+          TEST(what_comes_behind_the_violation_is_not_tried),
+          TEST(a_limit_is_unclear),
+          TEST(a_budget_is_kept_and_nothing_more_is_said))

@@ -176,8 +176,9 @@ static void explore(struct menu *menu, uint32_t bound, struct frontier *frontier
 
 /* --- the claims ---------------------------------------------------------------------------------- */
 
-UNIT_TEST(every_set_of_deviations_is_met_exactly_once)
+static void every_set_of_deviations_is_met_exactly_once(void **state)
 {
+    (void)state;
     for (uint32_t draws = 0; draws <= 7; draws++) {
         for (uint32_t bound = 0; bound <= 4; bound++) {
             struct menu menu = {.draws = draws};
@@ -198,8 +199,9 @@ UNIT_TEST(every_set_of_deviations_is_met_exactly_once)
 }
 
 /* Also: within a level in the order of draws and values, which is what shards are sorted by. */
-UNIT_TEST(fewest_deviations_come_first)
+static void fewest_deviations_come_first(void **state)
 {
+    (void)state;
     struct menu menu = {.draws = 6};
     struct frontier frontier;
     explore(&menu, 4, &frontier);
@@ -215,8 +217,9 @@ UNIT_TEST(fewest_deviations_come_first)
 }
 
 /* The next level's size is known when a level is done, and what is promised is what comes. */
-UNIT_TEST(the_size_of_the_next_level_is_known)
+static void the_size_of_the_next_level_is_known(void **state)
 {
+    (void)state;
     struct menu menu = {.draws = 6};
     struct frontier frontier;
     uint64_t promised = 1;
@@ -242,8 +245,9 @@ UNIT_TEST(the_size_of_the_next_level_is_known)
 }
 
 /* A thing's place does not depend on which one was asked for before. */
-UNIT_TEST(a_thing_is_found_from_anywhere)
+static void a_thing_is_found_from_anywhere(void **state)
 {
+    (void)state;
     struct menu menu = {.draws = 7};
     struct frontier frontier;
     start(&frontier, &menu, 3, 1, 1);
@@ -262,8 +266,9 @@ UNIT_TEST(a_thing_is_found_from_anywhere)
     frontier_fini(&frontier);
 }
 
-UNIT_TEST(shards_share_out_all_things_and_their_counts_add_up)
+static void shards_share_out_all_things_and_their_counts_add_up(void **state)
 {
+    (void)state;
     struct menu menu = {.draws = 6};
     struct frontier whole;
     explore(&menu, 3, &whole);
@@ -340,8 +345,9 @@ static void board_visit(
     board_fill((uint8_t)(node[0] + (right ? 1 : 0)), (uint8_t)(node[1] + (right ? 0 : 1)), found);
 }
 
-UNIT_TEST(what_is_equal_is_gone_on_from_once)
+static void what_is_equal_is_gone_on_from_once(void **state)
 {
+    (void)state;
     const struct frontier_options options = {
         .allocator = allocator_of_malloc(),
         .space = {.node_size = 2, .folds = true, .root = board_root, .visit = board_visit},
@@ -405,8 +411,9 @@ static void go_in_strides(
 }
 
 /* A stop loses nothing and makes nothing twice, also of a shard. */
-UNIT_TEST(stopping_anywhere_changes_nothing)
+static void stopping_anywhere_changes_nothing(void **state)
 {
+    (void)state;
     for (uint32_t shards = 1; shards <= 3; shards++) {
         struct menu menu = {.draws = 5};
         struct frontier whole;
@@ -440,8 +447,9 @@ static enum err decode(struct bytes bytes, struct menu *menu, uint32_t bound, ui
     return error;
 }
 
-UNIT_TEST(a_cut_frontier_is_refused)
+static void a_cut_frontier_is_refused(void **state)
 {
+    (void)state;
     struct menu menu = {.draws = 4};
     struct frontier frontier;
     start(&frontier, &menu, 3, 1, 1);
@@ -459,8 +467,9 @@ UNIT_TEST(a_cut_frontier_is_refused)
 
 /* Goal: bytes that pass for a frontier never crash the reader. Method: change each byte in turn; the
  * checksum of the file is not this module's. */
-UNIT_TEST(a_damaged_frontier_does_no_harm)
+static void a_damaged_frontier_does_no_harm(void **state)
 {
+    (void)state;
     struct menu menu = {.draws = 4};
     struct frontier frontier;
     start(&frontier, &menu, 3, 1, 1);
@@ -480,8 +489,9 @@ UNIT_TEST(a_damaged_frontier_does_no_harm)
     frontier_fini(&frontier);
 }
 
-UNIT_TEST(out_of_memory_is_told)
+static void out_of_memory_is_told(void **state)
 {
+    (void)state;
     struct menu menu = {.draws = 6};
     bool was_enough = false;
     for (uint64_t nth = 1; !was_enough; nth++) {
@@ -504,3 +514,15 @@ UNIT_TEST(out_of_memory_is_told)
         assert_int_equal(memory.live, 0);
     }
 }
+
+TEST_MAIN(frontier,
+          TEST(every_set_of_deviations_is_met_exactly_once),
+          TEST(fewest_deviations_come_first),
+          TEST(the_size_of_the_next_level_is_known),
+          TEST(a_thing_is_found_from_anywhere),
+          TEST(shards_share_out_all_things_and_their_counts_add_up),
+          TEST(what_is_equal_is_gone_on_from_once),
+          TEST(stopping_anywhere_changes_nothing),
+          TEST(a_cut_frontier_is_refused),
+          TEST(a_damaged_frontier_does_no_harm),
+          TEST(out_of_memory_is_told))

@@ -94,8 +94,9 @@ static void assert_entry(const struct trial *trial, uint32_t i, struct tape_entr
 
 /* Goal: a tape in step is its own answer, also when a menu has another size. Method: a bound that is
  * not today's. */
-UNIT_TEST(a_tape_in_step_is_found_at_once)
+static void a_tape_in_step_is_found_at_once(void **state)
 {
+    (void)state;
     struct trial trial = {.draws = {at(&first, 0, 3, 2)}, .draw_count = 1, .needed = 1};
     struct tape_entry entries[] = {at(&first, 0, 3, 2)};
     entries[0].bound = 4;
@@ -110,8 +111,9 @@ UNIT_TEST(a_tape_in_step_is_found_at_once)
 
 /* Goal: an entry whose draw now comes some ordinals later or earlier is found, and the one that was
  * met stays. */
-UNIT_TEST(a_shifted_entry_is_found)
+static void a_shifted_entry_is_found(void **state)
 {
+    (void)state;
     static const uint32_t ordinals[] = {2, 9, 10, 18};
     for (size_t i = 0; i < ARRAY_COUNT(ordinals); i++) {
         struct trial trial = {.draws = {at(&first, 0, 3, 2), at(&second, 1, ordinals[i], 1)},
@@ -129,8 +131,9 @@ UNIT_TEST(a_shifted_entry_is_found)
 }
 
 /* Goal: one draw more moves all that follow on its lane, and that is one step. */
-UNIT_TEST(entries_that_moved_together_are_one_step)
+static void entries_that_moved_together_are_one_step(void **state)
 {
+    (void)state;
     struct trial trial = {.draws = {at(&first, 0, 5, 1), at(&first, 0, 7, 2), at(&first, 0, 12, 3)},
                           .draw_count = 3,
                           .needed = 3};
@@ -143,8 +146,9 @@ UNIT_TEST(entries_that_moved_together_are_one_step)
 }
 
 /* Goal: a neighbouring lane and a neighbouring value are tried, also both in one. */
-UNIT_TEST(neighbouring_lanes_and_values_are_tried)
+static void neighbouring_lanes_and_values_are_tried(void **state)
 {
+    (void)state;
     struct trial trial = {.draws = {at(&first, 2, 4, 3)}, .draw_count = 1, .needed = 1};
     struct tape_entry entries[] = {at(&first, 1, 4, 1)};
     search(&trial, entries, 1, &(struct near_options){0});
@@ -155,8 +159,9 @@ UNIT_TEST(neighbouring_lanes_and_values_are_tried)
 }
 
 /* Goal: a tape that meets every entry and does not show it is left for one that does. */
-UNIT_TEST(met_entries_move_when_nothing_shows)
+static void met_entries_move_when_nothing_shows(void **state)
 {
+    (void)state;
     struct trial trial = {
         .draws = {at(&first, 0, 4, 1), at(&second, 0, 1, 1), at(&second, 0, 2, 1)},
         .draw_count = 3,
@@ -172,8 +177,9 @@ UNIT_TEST(met_entries_move_when_nothing_shows)
 }
 
 /* Goal: an entry goes only where what is looked for is enough. */
-UNIT_TEST(an_entry_is_dropped_only_where_it_may_be)
+static void an_entry_is_dropped_only_where_it_may_be(void **state)
 {
+    (void)state;
     static const bool may[] = {false, true};
     for (size_t i = 0; i < ARRAY_COUNT(may); i++) {
         struct trial trial = {.draws = {at(&first, 0, 3, 2)}, .draw_count = 1, .needed = 1};
@@ -187,8 +193,9 @@ UNIT_TEST(an_entry_is_dropped_only_where_it_may_be)
 }
 
 /* Goal: the number of runs is bounded, and what was not found was not tried to the end then. */
-UNIT_TEST(runs_are_bounded)
+static void runs_are_bounded(void **state)
 {
+    (void)state;
     struct trial trial = {.draws = {at(&first, 0, 300, 2)}, .draw_count = 1, .needed = 1};
     struct tape_entry entries[] = {at(&first, 0, 3, 2)};
     search(&trial, entries, 1, &(struct near_options){.runs_max = 7});
@@ -204,3 +211,12 @@ UNIT_TEST(runs_are_bounded)
     assert_true(whole.runs < NEAR_RUNS_DEFAULT);
     free(whole.memory);
 }
+
+TEST_MAIN(near,
+          TEST(a_tape_in_step_is_found_at_once),
+          TEST(a_shifted_entry_is_found),
+          TEST(entries_that_moved_together_are_one_step),
+          TEST(neighbouring_lanes_and_values_are_tried),
+          TEST(met_entries_move_when_nothing_shows),
+          TEST(an_entry_is_dropped_only_where_it_may_be),
+          TEST(runs_are_bounded))

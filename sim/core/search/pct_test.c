@@ -55,11 +55,12 @@ static void schedule(struct pct *pct, const uint32_t lengths[CHAINS], uint32_t *
 
 /* Goal: without change points a chain runs to its end before the next. Method: many seeds; and each
  * chain is the first about equally often. */
-UNIT_TEST(without_change_points_chains_come_one_by_one)
+static void without_change_points_chains_come_one_by_one(void **state)
 {
     static const uint32_t lengths[CHAINS] = {4, 3, 5, 2, 4};
     struct pct *pct = malloc(sizeof *pct);
     uint32_t firsts[CHAINS] = {0};
+    (void)state;
     assert_non_null(pct);
     for (uint64_t seed = 0; seed < 2000; seed++) {
         uint32_t order[18];
@@ -94,12 +95,13 @@ static bool is_hit(const uint32_t *order, uint32_t events)
 
 /* Goal: the bound holds. Method: a bug of depth 2 among 5 chains and 20 steps is hit by no fewer runs
  * than 1/100 of them; one of depth 3 needs more than one change point and is hit, too. */
-UNIT_TEST(a_bug_is_hit_as_often_as_the_bound_says)
+static void a_bug_is_hit_as_often_as_the_bound_says(void **state)
 {
     static const uint32_t lengths[CHAINS] = {6, 4, 4, 3, 3};
     struct pct *pct = malloc(sizeof *pct);
     uint32_t hits = 0;
     const uint32_t runs = 20000;
+    (void)state;
     assert_non_null(pct);
     for (uint64_t seed = 0; seed < runs; seed++) {
         uint32_t order[20];
@@ -116,12 +118,13 @@ UNIT_TEST(a_bug_is_hit_as_often_as_the_bound_says)
 }
 
 /* Goal: the same seed gives the same order, another one another. */
-UNIT_TEST(a_schedule_is_a_function_of_the_seed)
+static void a_schedule_is_a_function_of_the_seed(void **state)
 {
     static const uint32_t lengths[CHAINS] = {4, 3, 5, 2, 4};
     struct pct *pct = malloc(sizeof *pct);
     uint32_t orders[2][18];
     uint32_t different = 0;
+    (void)state;
     assert_non_null(pct);
     for (uint64_t seed = 0; seed < 200; seed++) {
         for (uint32_t i = 0; i < 2; i++) {
@@ -139,7 +142,7 @@ UNIT_TEST(a_schedule_is_a_function_of_the_seed)
 
 /* Goal: only order is the policy's, and what it drew replays without it. Method: a run of draws of
  * both kinds, seeded, with the policy, and from the tape of that. */
-UNIT_TEST(other_draws_are_the_seeds_and_a_tape_needs_no_policy)
+static void other_draws_are_the_seeds_and_a_tape_needs_no_policy(void **state)
 {
     uint8_t *memory = malloc((size_t)1 << 20);
     struct pct *pct = malloc(sizeof *pct);
@@ -147,6 +150,7 @@ UNIT_TEST(other_draws_are_the_seeds_and_a_tape_needs_no_policy)
     uint32_t values[3][200];
     struct tape_entry entries[400];
     struct tape tape = {.entries = entries, .capacity = ARRAY_COUNT(entries)};
+    (void)state;
     assert_non_null(memory);
     assert_non_null(pct);
     for (uint32_t way = 0; way < 3; way++) {
@@ -185,8 +189,9 @@ UNIT_TEST(other_draws_are_the_seeds_and_a_tape_needs_no_policy)
 }
 
 /* Goal: the figures of the bound are exact or on the safe side. Method: known values. */
-UNIT_TEST(the_bound_is_counted_in_integers)
+static void the_bound_is_counted_in_integers(void **state)
 {
+    (void)state;
     assert_int_equal(pct_bound(1, 9, 240), 9);
     assert_int_equal(pct_bound(2, 9, 240), 2160);
     assert_int_equal(pct_bound(3, 9, 240), 518400);
@@ -200,3 +205,10 @@ UNIT_TEST(the_bound_is_counted_in_integers)
     assert_int_equal(pct_hits_permille(1000000, 10000), 9); /* 0.00995 */
     assert_int_equal(pct_hits_permille(UINT64_MAX, UINT64_MAX), 0);
 }
+
+TEST_MAIN(pct,
+          TEST(without_change_points_chains_come_one_by_one),
+          TEST(a_bug_is_hit_as_often_as_the_bound_says),
+          TEST(a_schedule_is_a_function_of_the_seed),
+          TEST(other_draws_are_the_seeds_and_a_tape_needs_no_policy),
+          TEST(the_bound_is_counted_in_integers))

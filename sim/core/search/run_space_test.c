@@ -186,8 +186,9 @@ static void list(struct lister *lister, struct tape_entry *entries, uint32_t dep
 
 /* Goal: the space holds every run with few non-zero choices, and no run twice. Method: the same set by
  * recursion over tapes, which knows nothing of snapshots or draws by number. */
-UNIT_TEST(all_runs_with_few_choices_are_made_once)
+static void all_runs_with_few_choices_are_made_once(void **state)
 {
+    (void)state;
     for (uint32_t sink = TOY_EAGER; sink <= TOY_STAGED; sink += 2) {
         struct lister lister = {.bound = 2};
         struct tape_entry entries[2];
@@ -213,8 +214,9 @@ UNIT_TEST(all_runs_with_few_choices_are_made_once)
 
 /* --- snapshots ----------------------------------------------------------------------------------- */
 
-UNIT_TEST(snapshots_change_nothing)
+static void snapshots_change_nothing(void **state)
 {
+    (void)state;
     for (uint32_t sink = TOY_EAGER; sink <= TOY_STAGED_GLOBAL; sink++) {
         prepare((enum toy_sink)sink);
         explore(&one, (struct wish){.bound = 2});
@@ -246,8 +248,9 @@ static void visit_alone(uint32_t i)
 
 /* Going through the children in order is only cheaper. Method: some of all runs with two deviations,
  * and each of the last hundred, from the last to the first. */
-UNIT_TEST(children_may_be_visited_in_any_order)
+static void children_may_be_visited_in_any_order(void **state)
 {
+    (void)state;
     prepare(TOY_STAGED);
     explore(&one, (struct wish){.bound = 2});
     start(&two, (struct wish){.bound = 2});
@@ -262,8 +265,9 @@ UNIT_TEST(children_may_be_visited_in_any_order)
 
 /* Goal: all that a run changes lies in its arena. Method: runs of seeds, a snapshot before every
  * event, each of which must lead to the same end; in between, the memory is that of another run. */
-UNIT_TEST(a_world_that_was_put_back_goes_on_as_if_nothing_had_been)
+static void a_world_that_was_put_back_goes_on_as_if_nothing_had_been(void **state)
 {
+    (void)state;
     uint8_t *memory = malloc(2 * MEMORY_SIZE);
     assert_non_null(memory);
     for (uint64_t seed = 0; seed < 16; seed++) {
@@ -297,8 +301,9 @@ UNIT_TEST(a_world_that_was_put_back_goes_on_as_if_nothing_had_been)
 /* --- crash points -------------------------------------------------------------------------------- */
 
 /* Goal: crash points are the draws that offer a crash. Method: the calm run's offers, counted. */
-UNIT_TEST(every_crash_point_of_the_calm_run_is_hit_once)
+static void every_crash_point_of_the_calm_run_is_hit_once(void **state)
 {
+    (void)state;
     prepare(TOY_STAGED);
     toy.request.choice = (struct choice_options){.mode = CHOICE_CALM, .offer_capacity = 4096};
     toy_run(&toy);
@@ -330,8 +335,9 @@ UNIT_TEST(every_crash_point_of_the_calm_run_is_hit_once)
 
 /* Goal: pairs are a crash and one in its recovery. Method: along each pair, no checkpoint completes
  * between the two crashes, and of all pairs none of those is missing. */
-UNIT_TEST(pairs_of_crashes_lie_in_one_recovery)
+static void pairs_of_crashes_lie_in_one_recovery(void **state)
 {
+    (void)state;
     prepare(TOY_STAGED);
     explore(&two, (struct wish){.bound = 2, .crash_points = true});
     explore(&one, (struct wish){.bound = 2});
@@ -379,3 +385,11 @@ UNIT_TEST(pairs_of_crashes_lie_in_one_recovery)
     end(&two);
     end(&one);
 }
+
+TEST_MAIN(run_space,
+          TEST(all_runs_with_few_choices_are_made_once),
+          TEST(snapshots_change_nothing),
+          TEST(children_may_be_visited_in_any_order),
+          TEST(a_world_that_was_put_back_goes_on_as_if_nothing_had_been),
+          TEST(every_crash_point_of_the_calm_run_is_hit_once),
+          TEST(pairs_of_crashes_lie_in_one_recovery))

@@ -174,8 +174,9 @@ static void assert_holds_just(const struct tape *tape, const struct trial *trial
 }
 
 /* Each pair out of 30 entries is found alone; that no other single entry would do is not tried. */
-UNIT_TEST(two_needed_entries_remain)
+static void two_needed_entries_remain(void **state)
 {
+    (void)state;
     for (uint32_t first = 0; first < 30; first++) {
         for (uint32_t second = first + 1; second < 30; second++) {
             struct trial trial = {.needed = {first, second}, .least = {1, 1}, .needed_count = 2};
@@ -193,8 +194,9 @@ UNIT_TEST(two_needed_entries_remain)
 }
 
 /* Five scattered entries of 400, each with its own least value. */
-UNIT_TEST(values_are_lowered_to_their_threshold)
+static void values_are_lowered_to_their_threshold(void **state)
 {
+    (void)state;
     struct trial trial = {
         .needed = {3, 77, 78, 200, 399}, .least = {1, 2, 17, 31, 5}, .needed_count = 5};
     struct work *work = work_of(400, 31, &trial);
@@ -207,8 +209,9 @@ UNIT_TEST(values_are_lowered_to_their_threshold)
 }
 
 /* Every threshold of a menu of 32. */
-UNIT_TEST(each_threshold_is_found)
+static void each_threshold_is_found(void **state)
 {
+    (void)state;
     for (uint8_t least = 1; least < CHOICE_MENU_MAX; least++) {
         struct trial trial = {.needed = {1}, .least = {least}, .needed_count = 1};
         struct work *work = work_of(3, CHOICE_MENU_MAX - 1, &trial);
@@ -235,8 +238,9 @@ fails_with_whole_span(void *context, const struct tape *candidate, struct tape *
     return find(candidate, 11) != NULL && (in_span == 0 || in_span == 4);
 }
 
-UNIT_TEST(a_span_is_deleted_as_a_whole)
+static void a_span_is_deleted_as_a_whole(void **state)
 {
+    (void)state;
     struct work *work = work_of(12, 1, NULL);
 
     for (uint32_t i = 0; i < 12; i++) {
@@ -269,8 +273,9 @@ fails_without_half_a_span(void *context, const struct tape *candidate, struct ta
     return requests == 5 && (crashes == 0 || crashes == 5);
 }
 
-UNIT_TEST(spans_of_two_kinds_are_apart)
+static void spans_of_two_kinds_are_apart(void **state)
 {
+    (void)state;
     struct work *work = work_of(10, 1, NULL);
 
     for (uint32_t i = 0; i < 10; i++) {
@@ -301,8 +306,9 @@ fails_with_whole_blocks(void *context, const struct tape *candidate, struct tape
     return find(candidate, 19) != NULL && (in_block == 0 || in_block == *size);
 }
 
-UNIT_TEST(neighbours_are_deleted_together)
+static void neighbours_are_deleted_together(void **state)
 {
+    (void)state;
     for (uint32_t size = 1; size <= 8; size++) {
         struct work *work = work_of(20, 1, NULL);
 
@@ -317,8 +323,9 @@ UNIT_TEST(neighbours_are_deleted_together)
 
 /* The tape that the run recorded is taken, not the candidate: entries that no draw met are gone
  * after the first run. */
-UNIT_TEST(what_no_draw_met_is_gone_at_once)
+static void what_no_draw_met_is_gone_at_once(void **state)
 {
+    (void)state;
     struct trial trial = {.needed = {0}, .least = {1}, .needed_count = 1, .met_below = 1};
     struct work *work = work_of(300, 1, &trial);
 
@@ -331,8 +338,9 @@ UNIT_TEST(what_no_draw_met_is_gone_at_once)
 }
 
 /* A run that fails without any choice gives the empty tape. */
-UNIT_TEST(a_calm_failure_gives_the_empty_tape)
+static void a_calm_failure_gives_the_empty_tape(void **state)
 {
+    (void)state;
     struct trial trial = {.needed_count = 0};
     struct work *work = work_of(100, 3, &trial);
 
@@ -342,8 +350,9 @@ UNIT_TEST(a_calm_failure_gives_the_empty_tape)
     work_free(work);
 }
 
-UNIT_TEST(an_empty_tape_is_minimal)
+static void an_empty_tape_is_minimal(void **state)
 {
+    (void)state;
     struct trial trial = {.needed_count = 0};
     struct work *work = work_of(0, 1, &trial);
 
@@ -355,8 +364,9 @@ UNIT_TEST(an_empty_tape_is_minimal)
 }
 
 /* One of several causes is enough: one entry remains. */
-UNIT_TEST(of_several_causes_one_remains)
+static void of_several_causes_one_remains(void **state)
 {
+    (void)state;
     struct trial trial = {.needed = {4, 9, 60}, .least = {2, 3, 9}, .needed_count = 3, .any = true};
     struct work *work = work_of(90, 12, &trial);
 
@@ -367,8 +377,9 @@ UNIT_TEST(of_several_causes_one_remains)
 }
 
 /* Fails with an odd count only: no single deletion helps, two at a time do. */
-UNIT_TEST(an_odd_count_shrinks_to_one)
+static void an_odd_count_shrinks_to_one(void **state)
 {
+    (void)state;
     struct trial trial = {.odd_fails = true};
     struct work *work = work_of(41, 1, &trial);
 
@@ -391,8 +402,9 @@ static bool fails_alone_or_whole(void *context, const struct tape *candidate, st
     return find(candidate, 1) != NULL && candidate->count != 2;
 }
 
-UNIT_TEST(every_subset_is_tried)
+static void every_subset_is_tried(void **state)
 {
+    (void)state;
     struct work *work = work_of(3, 1, NULL);
 
     work->entries[1].span = 1;
@@ -405,8 +417,9 @@ UNIT_TEST(every_subset_is_tried)
     work_free(work);
 }
 
-UNIT_TEST(a_tape_that_passes_is_told)
+static void a_tape_that_passes_is_told(void **state)
 {
+    (void)state;
     struct trial trial = {.needed = {50}, .least = {1}, .needed_count = 1};
     struct work *work = work_of(10, 1, &trial);
 
@@ -419,8 +432,9 @@ UNIT_TEST(a_tape_that_passes_is_told)
 }
 
 /* With each bound on attempts the result still fails, and the bound holds. */
-UNIT_TEST(the_bound_on_attempts_holds)
+static void the_bound_on_attempts_holds(void **state)
 {
+    (void)state;
     uint32_t last_count = UINT32_MAX;
 
     for (uint32_t bound = 1; bound < 120; bound++) {
@@ -447,8 +461,9 @@ UNIT_TEST(the_bound_on_attempts_holds)
 }
 
 /* Interrupted at each attempt: the best so far is given, and it fails. */
-UNIT_TEST(an_interruption_gives_the_best_so_far)
+static void an_interruption_gives_the_best_so_far(void **state)
 {
+    (void)state;
     for (uint32_t after = 1; after < 60; after++) {
         struct trial trial = {
             .needed = {10, 40}, .least = {1, 1}, .needed_count = 2, .keep_going = after};
@@ -470,8 +485,9 @@ static bool never(void *context)
     return false;
 }
 
-UNIT_TEST(an_interruption_at_once_gives_the_tape)
+static void an_interruption_at_once_gives_the_tape(void **state)
 {
+    (void)state;
     struct trial trial = {.needed_count = 0};
     struct work *work = work_of(5, 1, &trial);
 
@@ -484,8 +500,9 @@ UNIT_TEST(an_interruption_at_once_gives_the_tape)
 }
 
 /* Whatever the memory held, the same candidates are run in the same order. */
-UNIT_TEST(the_search_is_deterministic)
+static void the_search_is_deterministic(void **state)
 {
+    (void)state;
     uint64_t digests[2];
 
     for (uint32_t i = 0; i < 2; i++) {
@@ -501,8 +518,9 @@ UNIT_TEST(the_search_is_deterministic)
 }
 
 /* Random needs on random tapes: always exactly the needs remain. */
-UNIT_TEST(random_needs_remain)
+static void random_needs_remain(void **state)
 {
+    (void)state;
     for (uint64_t round = 0; round < 300; round++) {
         struct trial trial = {.needed_count = (uint32_t)(digest_mix(round) % 7)};
         const uint32_t count = 10 + (uint32_t)(digest_mix(round + 1000) % 60);
@@ -535,8 +553,9 @@ static bool grows(void *context, const struct tape *candidate, struct tape *reco
     return true;
 }
 
-UNIT_TEST(a_recorded_tape_that_grew_is_a_broken_invariant)
+static void a_recorded_tape_that_grew_is_a_broken_invariant(void **state)
 {
+    (void)state;
     uint32_t calls = 0;
     struct work *work = work_of(6, 1, NULL);
 
@@ -634,8 +653,9 @@ static struct work *work_in(struct world *world)
 
 /* Goal: a smaller failure of another kind is found. Method: no subset of the three needed entries
  * fails, a single entry that the tape never had does. */
-UNIT_TEST(what_the_tape_never_had_is_found_below)
+static void what_the_tape_never_had_is_found_below(void **state)
 {
+    (void)state;
     struct world world = {.shortcut = 23};
     struct work *work = work_in(&world);
 
@@ -651,9 +671,10 @@ UNIT_TEST(what_the_tape_never_had_is_found_below)
 /* Goal: "proven" means that all tapes with fewer entries were tried. Method: the count of those of
  * up to two entries out of 30 draws of a menu of four: 1 + 90 + 9 * (30 * 29 / 2), of which the
  * four subsets of the three needed entries and the empty tape had been tried before. */
-UNIT_TEST(below_a_minimum_every_tape_is_tried)
+static void below_a_minimum_every_tape_is_tried(void **state)
 {
     const uint32_t tapes = 1 + 90 + 9 * (30 * 29 / 2);
+    (void)state;
     struct world world = {.shortcut = 0};
     struct work *work = work_in(&world);
 
@@ -668,8 +689,9 @@ UNIT_TEST(below_a_minimum_every_tape_is_tried)
 }
 
 /* Goal: a budget is kept and nothing is called proven. */
-UNIT_TEST(a_budget_below_is_kept)
+static void a_budget_below_is_kept(void **state)
 {
+    (void)state;
     for (uint32_t budget = 1; budget < 200; budget += 33) {
         struct world world = {.shortcut = 0};
         struct work *work = work_in(&world);
@@ -686,8 +708,9 @@ UNIT_TEST(a_budget_below_is_kept)
 
 /* Goal: a fresh run leads out of a local minimum. Method: nothing below is tried; the fourth fresh
  * run holds the shortcut; no more are made once the tape is short enough. */
-UNIT_TEST(a_fresh_run_leads_to_a_smaller_minimum)
+static void a_fresh_run_leads_to_a_smaller_minimum(void **state)
 {
+    (void)state;
     struct world world = {.shortcut = 23};
     struct work *work = work_in(&world);
 
@@ -701,3 +724,28 @@ UNIT_TEST(a_fresh_run_leads_to_a_smaller_minimum)
     assert_int_equal(work->result.tape.identity, 42);
     work_free(work);
 }
+
+TEST_MAIN(shrink,
+          TEST(two_needed_entries_remain),
+          TEST(values_are_lowered_to_their_threshold),
+          TEST(each_threshold_is_found),
+          TEST(a_span_is_deleted_as_a_whole),
+          TEST(spans_of_two_kinds_are_apart),
+          TEST(neighbours_are_deleted_together),
+          TEST(what_no_draw_met_is_gone_at_once),
+          TEST(a_calm_failure_gives_the_empty_tape),
+          TEST(an_empty_tape_is_minimal),
+          TEST(of_several_causes_one_remains),
+          TEST(an_odd_count_shrinks_to_one),
+          TEST(every_subset_is_tried),
+          TEST(what_the_tape_never_had_is_found_below),
+          TEST(below_a_minimum_every_tape_is_tried),
+          TEST(a_budget_below_is_kept),
+          TEST(a_fresh_run_leads_to_a_smaller_minimum),
+          TEST(a_tape_that_passes_is_told),
+          TEST(the_bound_on_attempts_holds),
+          TEST(an_interruption_gives_the_best_so_far),
+          TEST(an_interruption_at_once_gives_the_tape),
+          TEST(the_search_is_deterministic),
+          TEST(random_needs_remain),
+          TEST(a_recorded_tape_that_grew_is_a_broken_invariant))

@@ -9,8 +9,9 @@
 
 #define CAPACITY ((size_t)8192)
 
-UNIT_TEST(all_that_was_handed_out_and_the_account_of_it_come_back)
+static void all_that_was_handed_out_and_the_account_of_it_come_back(void **state)
 {
+    (void)state;
     uint8_t *memory = malloc(2 * CAPACITY);
     assert_non_null(memory);
     struct arena arena;
@@ -46,8 +47,9 @@ UNIT_TEST(all_that_was_handed_out_and_the_account_of_it_come_back)
     free(memory);
 }
 
-UNIT_TEST(what_does_not_fit_or_is_of_another_arena_is_a_bug)
+static void what_does_not_fit_or_is_of_another_arena_is_a_bug(void **state)
 {
+    (void)state;
     uint8_t *memory = malloc(3 * CAPACITY);
     assert_non_null(memory);
     struct arena arena;
@@ -63,3 +65,7 @@ UNIT_TEST(what_does_not_fit_or_is_of_another_arena_is_a_bug)
     expect_check_failure(snapshot_save(&snapshot, &arena));
     free(memory);
 }
+
+TEST_MAIN(snapshot,
+          TEST(all_that_was_handed_out_and_the_account_of_it_come_back),
+          TEST(what_does_not_fit_or_is_of_another_arena_is_a_bug))

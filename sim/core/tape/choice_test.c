@@ -133,7 +133,7 @@ static void assert_same_tape(const struct tape *a, const struct tape *b)
     }
 }
 
-UNIT_TEST_WITH(calm_draws_are_zero_and_leave_no_entry, setup, teardown)
+static void calm_draws_are_zero_and_leave_no_entry(void **state)
 {
     struct choice *choice = start(*state, (struct choice_options){.identity = 9});
 
@@ -150,7 +150,7 @@ UNIT_TEST_WITH(calm_draws_are_zero_and_leave_no_entry, setup, teardown)
 }
 
 /* Every mask of a menu: the value is one of its bits, and 0 counts as offered without its bit. */
-UNIT_TEST_WITH(seeded_draws_give_what_is_offered, setup, teardown)
+static void seeded_draws_give_what_is_offered(void **state)
 {
     for (uint64_t seed = 0; seed < 200; seed++) {
         struct fixture *fixture = *state;
@@ -180,7 +180,7 @@ nonce_of(const struct choice *choice, uint32_t attempt, uint32_t subtask, uint32
 
 /* Pinned values: they must be the same on every compiler and processor, and a change of the
  * generator turns every seed into another run. */
-UNIT_TEST_WITH(seeded_values_are_pinned, setup, teardown)
+static void seeded_values_are_pinned(void **state)
 {
     struct choice *choice = start_seeded(*state, 42);
     uint64_t digest = 0;
@@ -197,7 +197,7 @@ UNIT_TEST_WITH(seeded_values_are_pinned, setup, teardown)
 }
 
 /* The same draws with and without others between them, at another site, on another lane. */
-UNIT_TEST_WITH(an_added_draw_moves_no_other, setup, teardown)
+static void an_added_draw_moves_no_other(void **state)
 {
     struct fixture *fixture = *state;
     uint32_t values[2][500];
@@ -217,7 +217,7 @@ UNIT_TEST_WITH(an_added_draw_moves_no_other, setup, teardown)
 }
 
 /* What a lane draws does not depend on when others draw, and lanes draw differently. */
-UNIT_TEST_WITH(lanes_are_independent, setup, teardown)
+static void lanes_are_independent(void **state)
 {
     struct fixture *fixture = *state;
     uint32_t alone[3][200];
@@ -242,7 +242,7 @@ UNIT_TEST_WITH(lanes_are_independent, setup, teardown)
 }
 
 /* Neighbouring seeds and neighbouring ordinals agree as often as chance says: 300 of 600. */
-UNIT_TEST_WITH(seeds_and_ordinals_are_unrelated, setup, teardown)
+static void seeds_and_ordinals_are_unrelated(void **state)
 {
     struct fixture *fixture = *state;
     uint32_t before[600] = {0};
@@ -267,7 +267,7 @@ UNIT_TEST_WITH(seeds_and_ordinals_are_unrelated, setup, teardown)
 }
 
 /* 200,000 draws; each count within 6 standard deviations or so of its expectation. */
-UNIT_TEST_WITH(weights_are_respected, setup, teardown)
+static void weights_are_respected(void **state)
 {
     struct choice *choice = start(
         *state, (struct choice_options){.mode = CHOICE_SEEDED, .seed = 11, .tape_cap = 100000});
@@ -298,7 +298,7 @@ UNIT_TEST_WITH(weights_are_respected, setup, teardown)
     assert_false(choice->over_cap);
 }
 
-UNIT_TEST_WITH(a_menu_without_weights_gives_zero, setup, teardown)
+static void a_menu_without_weights_gives_zero(void **state)
 {
     struct choice *choice = start_seeded(*state, 12);
 
@@ -308,7 +308,7 @@ UNIT_TEST_WITH(a_menu_without_weights_gives_zero, setup, teardown)
 }
 
 /* The greatest menu at the greatest weights and a strong swarm: no sum wraps around. */
-UNIT_TEST_WITH(the_greatest_menu_does_not_overflow, setup, teardown)
+static void the_greatest_menu_does_not_overflow(void **state)
 {
     struct fixture *fixture = *state;
     struct choice_outcome outcomes[CHOICE_MENU_MAX];
@@ -337,7 +337,7 @@ UNIT_TEST_WITH(the_greatest_menu_does_not_overflow, setup, teardown)
 
 /* Over 4000 seeds each fault kind is on in about half; in some runs no kind is; scales stay in
  * their range; freedoms and readings keep their weights. */
-UNIT_TEST_WITH(swarm_switches_fault_kinds_by_seed, setup, teardown)
+static void swarm_switches_fault_kinds_by_seed(void **state)
 {
     struct fixture *fixture = *state;
     uint32_t on[FAULT_KIND_COUNT] = {0};
@@ -377,7 +377,7 @@ UNIT_TEST_WITH(swarm_switches_fault_kinds_by_seed, setup, teardown)
 }
 
 /* A kind switched off never fires, however often it is drawn; readings still do. */
-UNIT_TEST_WITH(swarm_silences_a_kind_for_the_whole_run, setup, teardown)
+static void swarm_silences_a_kind_for_the_whole_run(void **state)
 {
     struct fixture *fixture = *state;
     uint32_t silenced = 0;
@@ -400,7 +400,7 @@ UNIT_TEST_WITH(swarm_silences_a_kind_for_the_whole_run, setup, teardown)
 }
 
 /* Kinds outside the scenario's menu are off; what the others get does not depend on them. */
-UNIT_TEST_WITH(swarm_keeps_to_the_kinds_allowed, setup, teardown)
+static void swarm_keeps_to_the_kinds_allowed(void **state)
 {
     struct fixture *fixture = *state;
 
@@ -426,7 +426,7 @@ UNIT_TEST_WITH(swarm_keeps_to_the_kinds_allowed, setup, teardown)
 }
 
 /* What swarm takes from a kind goes to 0: others do not become likelier. */
-UNIT_TEST_WITH(swarm_gives_the_rest_to_zero, setup, teardown)
+static void swarm_gives_the_rest_to_zero(void **state)
 {
     struct fixture *fixture = *state;
 
@@ -451,7 +451,7 @@ UNIT_TEST_WITH(swarm_gives_the_rest_to_zero, setup, teardown)
 }
 
 /* Record under a seed with swarm, replay without: equal values, tape, digest and unseed. */
-UNIT_TEST_WITH(a_recorded_run_replays_equal, setup, teardown)
+static void a_recorded_run_replays_equal(void **state)
 {
     struct fixture *fixture = *state;
 
@@ -479,7 +479,7 @@ UNIT_TEST_WITH(a_recorded_run_replays_equal, setup, teardown)
 }
 
 /* The order of entries on a tape does not matter. */
-UNIT_TEST_WITH(a_replay_finds_entries_in_any_order, setup, teardown)
+static void a_replay_finds_entries_in_any_order(void **state)
 {
     struct fixture *fixture = *state;
     struct choice *choice = start_seeded(fixture, 3);
@@ -506,7 +506,7 @@ replay_one(struct fixture *fixture, struct tape *tape, struct tape_entry *entry)
 }
 
 /* A draw whose entry is not offered gives 0 and counts as drift; a later draw still aligns. */
-UNIT_TEST_WITH(a_value_not_offered_drifts_to_zero, setup, teardown)
+static void a_value_not_offered_drifts_to_zero(void **state)
 {
     struct tape_entry entry = {
         .key = 0x1000, .lane = writer(0), .ordinal = 1, .bound = 6, .value = 2};
@@ -525,7 +525,7 @@ UNIT_TEST_WITH(a_value_not_offered_drifts_to_zero, setup, teardown)
 
 /* Another bound drifts. The value is kept where it is offered, clamped where the menu is shorter,
  * and 0 where the clamped one is not offered. */
-UNIT_TEST_WITH(another_bound_drifts_and_clamps, setup, teardown)
+static void another_bound_drifts_and_clamps(void **state)
 {
     struct tape_entry entry = {.key = 0x1000, .lane = writer(0), .bound = 7, .value = 2};
     struct tape tape;
@@ -547,7 +547,7 @@ UNIT_TEST_WITH(another_bound_drifts_and_clamps, setup, teardown)
 }
 
 /* An entry that no draw meets is neither aligned nor drifted. */
-UNIT_TEST_WITH(an_entry_that_is_not_met_is_not_aligned, setup, teardown)
+static void an_entry_that_is_not_met_is_not_aligned(void **state)
 {
     struct tape_entry entry = {.key = 0x1000, .lane = writer(1), .bound = 6, .value = 2};
     struct tape tape;
@@ -560,7 +560,7 @@ UNIT_TEST_WITH(an_entry_that_is_not_met_is_not_aligned, setup, teardown)
     assert_int_equal(choice_alignment(choice).drifted, 0);
 }
 
-UNIT_TEST_WITH(of_two_entries_for_a_draw_the_first_counts, setup, teardown)
+static void of_two_entries_for_a_draw_the_first_counts(void **state)
 {
     struct tape_entry entries[] = {
         {.key = 0x1000, .lane = writer(0), .bound = 6, .value = 2},
@@ -574,7 +574,7 @@ UNIT_TEST_WITH(of_two_entries_for_a_draw_the_first_counts, setup, teardown)
     assert_int_equal(choice_pick(choice, &fate, writer(0), CHOICE_ALL), 0);
 }
 
-UNIT_TEST_WITH(an_empty_tape_replays_calm, setup, teardown)
+static void an_empty_tape_replays_calm(void **state)
 {
     const struct tape tape = {.identity = 5};
     struct choice *choice =
@@ -586,7 +586,7 @@ UNIT_TEST_WITH(an_empty_tape_replays_calm, setup, teardown)
 }
 
 /* The cap's last entry fits; the next non-zero value becomes 0 and sets the flag. */
-UNIT_TEST_WITH(a_full_tape_forces_zero, setup, teardown)
+static void a_full_tape_forces_zero(void **state)
 {
     struct fixture *fixture = *state;
     struct choice *choice =
@@ -605,7 +605,7 @@ UNIT_TEST_WITH(a_full_tape_forces_zero, setup, teardown)
     assert_int_equal(choice->kind_counts[FAULT_CRASH], 20);
 }
 
-UNIT_TEST_WITH(the_default_cap_is_4096, setup, teardown)
+static void the_default_cap_is_4096(void **state)
 {
     struct choice *choice = start_seeded(*state, 1);
 
@@ -617,7 +617,7 @@ UNIT_TEST_WITH(the_default_cap_is_4096, setup, teardown)
 }
 
 /* Kinds are counted by non-zero values, and the entries tell the same. */
-UNIT_TEST_WITH(fired_kinds_are_counted, setup, teardown)
+static void fired_kinds_are_counted(void **state)
 {
     struct choice *choice = start_seeded(*state, 8);
     uint32_t counts[FAULT_KIND_COUNT] = {0};
@@ -641,7 +641,7 @@ UNIT_TEST_WITH(fired_kinds_are_counted, setup, teardown)
 }
 
 /* Entries carry the span and the number of their draw. */
-UNIT_TEST_WITH(entries_hold_span_and_position, setup, teardown)
+static void entries_hold_span_and_position(void **state)
 {
     struct choice *choice = start(*state, (struct choice_options){.mode = CHOICE_CALM});
 
@@ -672,7 +672,7 @@ UNIT_TEST_WITH(entries_hold_span_and_position, setup, teardown)
 }
 
 /* Offers are kept up to the capacity and counted past it; they do not change what is drawn. */
-UNIT_TEST_WITH(offers_are_kept_up_to_their_capacity, setup, teardown)
+static void offers_are_kept_up_to_their_capacity(void **state)
 {
     struct fixture *fixture = *state;
     struct choice *choice = start_seeded(fixture, 4);
@@ -726,7 +726,7 @@ static uint32_t answer_script(
     return script->answer;
 }
 
-UNIT_TEST_WITH(a_policy_decides, setup, teardown)
+static void a_policy_decides(void **state)
 {
     struct script script = {.answer = 3};
     struct choice *choice = start(*state,
@@ -749,7 +749,7 @@ UNIT_TEST_WITH(a_policy_decides, setup, teardown)
 }
 
 /* An override counts a site's draws over all lanes, also those before it was set. */
-UNIT_TEST_WITH(an_override_pins_the_nth_draw_of_a_site, setup, teardown)
+static void an_override_pins_the_nth_draw_of_a_site(void **state)
 {
     struct choice *choice = start_seeded(*state, 100);
 
@@ -768,7 +768,7 @@ UNIT_TEST_WITH(an_override_pins_the_nth_draw_of_a_site, setup, teardown)
 }
 
 /* A pinned value that is not offered would make a test pass for no reason. */
-UNIT_TEST_WITH(an_override_that_is_not_offered_is_a_broken_invariant, setup, teardown)
+static void an_override_that_is_not_offered_is_a_broken_invariant(void **state)
 {
     struct choice *choice = start_seeded(*state, 100);
 
@@ -779,7 +779,7 @@ UNIT_TEST_WITH(an_override_that_is_not_offered_is_a_broken_invariant, setup, tea
 }
 
 /* 12,000 (site, lane) pairs, drawn in rounds: the table grows, and every ordinal is the round. */
-UNIT_TEST_WITH(ordinals_count_per_site_and_lane, setup, teardown)
+static void ordinals_count_per_site_and_lane(void **state)
 {
     struct choice *choice =
         start(*state, (struct choice_options){.mode = CHOICE_CALM, .offer_capacity = UINT32_MAX});
@@ -799,7 +799,7 @@ UNIT_TEST_WITH(ordinals_count_per_site_and_lane, setup, teardown)
 }
 
 /* Equal runs have equal unseeds; one more calm draw, or the same number elsewhere, another one. */
-UNIT_TEST_WITH(the_unseed_sees_every_draw, setup, teardown)
+static void the_unseed_sees_every_draw(void **state)
 {
     uint64_t unseeds[4];
 
@@ -822,7 +822,7 @@ UNIT_TEST_WITH(the_unseed_sees_every_draw, setup, teardown)
 }
 
 /* Each part of a non-zero choice reaches the digest. */
-UNIT_TEST_WITH(the_digest_sees_every_choice, setup, teardown)
+static void the_digest_sees_every_choice(void **state)
 {
     static const struct tape_entry variants[] = {
         {.key = 0x1000, .lane = LANE_WRITER << 11, .ordinal = 1, .bound = 6, .value = 1},
@@ -860,7 +860,7 @@ static int compare_u64(const void *a, const void *b)
 
 /* 32,000 nonces of neighbouring attempts, subtasks and numbers: all differ, and they depend on the
  * identity alone, not on what was drawn. */
-UNIT_TEST_WITH(nonces_never_repeat, setup, teardown)
+static void nonces_never_repeat(void **state)
 {
     static uint64_t nonces[32 * 10 * 100];
     size_t count = 0;
@@ -886,8 +886,9 @@ UNIT_TEST_WITH(nonces_never_repeat, setup, teardown)
     assert_int_not_equal(nonce_of(choice, 0, 0, 0), first);
 }
 
-UNIT_TEST(fault_kinds_have_names)
+static void fault_kinds_have_names(void **state)
 {
+    (void)state;
     for (uint32_t i = FAULT_NONE + 1; i < FAULT_KIND_COUNT; i++) {
         enum fault_kind kind = FAULT_NONE;
         const struct bytes name = bytes_of_text(fault_kind_name((enum fault_kind)i));
@@ -905,8 +906,9 @@ UNIT_TEST(fault_kinds_have_names)
     assert_false(fault_kind_is_fault(FAULT_NONE));
 }
 
-UNIT_TEST(sites_are_found_by_key_and_name)
+static void sites_are_found_by_key_and_name(void **state)
 {
+    (void)state;
     const struct choice_registry registry = {sites, ARRAY_COUNT(sites)};
 
     assert_ptr_equal(choice_site_by_key(&registry, 0x1001), &reading);
@@ -917,7 +919,7 @@ UNIT_TEST(sites_are_found_by_key_and_name)
 }
 
 /* Menus and lanes are checked when a (site, lane) first draws. */
-UNIT_TEST_WITH(a_wrong_site_or_lane_is_a_broken_invariant, setup, teardown)
+static void a_wrong_site_or_lane_is_a_broken_invariant(void **state)
 {
     struct choice *choice = start_seeded(*state, 1);
     struct choice_site site = fate;
@@ -930,3 +932,42 @@ UNIT_TEST_WITH(a_wrong_site_or_lane_is_a_broken_invariant, setup, teardown)
     site.outcome_count = CHOICE_MENU_MAX + 1;
     expect_check_failure((void)choice_pick(choice, &site, writer(0), CHOICE_ALL));
 }
+
+#define RUN(function) cmocka_unit_test_setup_teardown(function, setup, teardown)
+
+TEST_MAIN(choice,
+          RUN(calm_draws_are_zero_and_leave_no_entry),
+          RUN(seeded_draws_give_what_is_offered),
+          RUN(seeded_values_are_pinned),
+          RUN(an_added_draw_moves_no_other),
+          RUN(lanes_are_independent),
+          RUN(seeds_and_ordinals_are_unrelated),
+          RUN(weights_are_respected),
+          RUN(a_menu_without_weights_gives_zero),
+          RUN(the_greatest_menu_does_not_overflow),
+          RUN(swarm_switches_fault_kinds_by_seed),
+          RUN(swarm_silences_a_kind_for_the_whole_run),
+          RUN(swarm_keeps_to_the_kinds_allowed),
+          RUN(swarm_gives_the_rest_to_zero),
+          RUN(a_recorded_run_replays_equal),
+          RUN(a_replay_finds_entries_in_any_order),
+          RUN(a_value_not_offered_drifts_to_zero),
+          RUN(another_bound_drifts_and_clamps),
+          RUN(an_entry_that_is_not_met_is_not_aligned),
+          RUN(of_two_entries_for_a_draw_the_first_counts),
+          RUN(an_empty_tape_replays_calm),
+          RUN(a_full_tape_forces_zero),
+          RUN(the_default_cap_is_4096),
+          RUN(fired_kinds_are_counted),
+          RUN(entries_hold_span_and_position),
+          RUN(offers_are_kept_up_to_their_capacity),
+          RUN(a_policy_decides),
+          RUN(an_override_pins_the_nth_draw_of_a_site),
+          RUN(an_override_that_is_not_offered_is_a_broken_invariant),
+          RUN(ordinals_count_per_site_and_lane),
+          RUN(the_unseed_sees_every_draw),
+          RUN(the_digest_sees_every_choice),
+          RUN(nonces_never_repeat),
+          TEST(fault_kinds_have_names),
+          TEST(sites_are_found_by_key_and_name),
+          RUN(a_wrong_site_or_lane_is_a_broken_invariant))

@@ -63,8 +63,9 @@ static uint32_t pick(struct kit *kit, uint32_t wanted_outcome)
     return fault_pick(&kit->fault, &site, LANE, CHOICE_ALL);
 }
 
-UNIT_TEST(only_kinds_of_the_menu_are_offered_and_neutral_ones_always)
+static void only_kinds_of_the_menu_are_offered_and_neutral_ones_always(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit, (struct fault_menu){.kinds = 0}, PROFILE_ADVERSARY);
     assert_int_equal(pick(&kit, 1), 0);
@@ -77,8 +78,9 @@ UNIT_TEST(only_kinds_of_the_menu_are_offered_and_neutral_ones_always)
     assert_int_equal(kit.fault.fired[FAULT_REQUEST_LOST], 1);
 }
 
-UNIT_TEST(the_clause_names_the_narrowest_profile)
+static void the_clause_names_the_narrowest_profile(void **state)
 {
+    (void)state;
     struct kit kit;
     static const uint32_t masks[] = {
         ALL_OUTCOMES & ~(BIT(2) | BIT(3)), ALL_OUTCOMES & ~BIT(3), ALL_OUTCOMES};
@@ -89,8 +91,9 @@ UNIT_TEST(the_clause_names_the_narrowest_profile)
     }
 }
 
-UNIT_TEST(wanted_narrows_what_is_offered)
+static void wanted_narrows_what_is_offered(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit, (struct fault_menu){.kinds = UINT32_MAX}, PROFILE_DOCUMENTED);
     (void)fault_pick(&kit.fault, &site, LANE, BIT(1) | BIT(3));
@@ -99,8 +102,9 @@ UNIT_TEST(wanted_narrows_what_is_offered)
     assert_int_equal(kit.offered, ALL_OUTCOMES & ~(BIT(2) | BIT(3)));
 }
 
-UNIT_TEST(a_kind_stops_at_its_cap_and_draws_go_on)
+static void a_kind_stops_at_its_cap_and_draws_go_on(void **state)
 {
+    (void)state;
     struct kit kit;
     struct fault_menu menu = {.kinds = UINT32_MAX};
     menu.cap[FAULT_REQUEST_LOST] = 2;
@@ -117,8 +121,9 @@ UNIT_TEST(a_kind_stops_at_its_cap_and_draws_go_on)
     assert_int_equal(kit.choice.draws, 5);
 }
 
-UNIT_TEST(the_total_cap_counts_faults_only)
+static void the_total_cap_counts_faults_only(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit, (struct fault_menu){.kinds = UINT32_MAX, .cap_total = 2}, PROFILE_ADVERSARY);
     for (uint32_t i = 0; i < 5; i++) {
@@ -131,8 +136,9 @@ UNIT_TEST(the_total_cap_counts_faults_only)
     assert_int_equal(kit.offered, BIT(0) | BIT(4) | BIT(5) | BIT(6) | BIT(7) | BIT(8));
 }
 
-UNIT_TEST(no_cap_means_255_faults_and_no_end_of_the_rules_of_a_service)
+static void no_cap_means_255_faults_and_no_end_of_the_rules_of_a_service(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit, (struct fault_menu){.kinds = UINT32_MAX}, PROFILE_ADVERSARY);
     for (uint32_t i = 0; i < 300; i++) {
@@ -143,8 +149,9 @@ UNIT_TEST(no_cap_means_255_faults_and_no_end_of_the_rules_of_a_service)
     assert_int_equal(kit.fault.fired[FAULT_SERVICE], 255);
 }
 
-UNIT_TEST(heal_ends_faults_order_and_latency_but_no_rule_of_a_service)
+static void heal_ends_faults_order_and_latency_but_no_rule_of_a_service(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit, (struct fault_menu){.kinds = UINT32_MAX}, PROFILE_ADVERSARY);
     (void)pick(&kit, 0);
@@ -157,8 +164,9 @@ UNIT_TEST(heal_ends_faults_order_and_latency_but_no_rule_of_a_service)
 }
 
 /* More sites than masks are remembered: what is forgotten is made anew. */
-UNIT_TEST(sites_that_share_a_place_do_not_mix)
+static void sites_that_share_a_place_do_not_mix(void **state)
 {
+    (void)state;
     struct kit kit;
     static struct choice_site sites[3 * FAULT_MASK_COUNT];
     open_kit(&kit, (struct fault_menu){.kinds = UINT32_MAX}, PROFILE_ADVERSARY);
@@ -173,8 +181,9 @@ UNIT_TEST(sites_that_share_a_place_do_not_mix)
     }
 }
 
-UNIT_TEST(the_last_end_of_a_fault_never_moves_back)
+static void the_last_end_of_a_fault_never_moves_back(void **state)
 {
+    (void)state;
     struct kit kit;
     open_kit(&kit, (struct fault_menu){0}, PROFILE_DOCUMENTED);
     fault_lasts_until(&kit.fault, 20);
@@ -182,8 +191,9 @@ UNIT_TEST(the_last_end_of_a_fault_never_moves_back)
     assert_int_equal(kit.fault.last_at, 20);
 }
 
-UNIT_TEST(profiles_have_names_that_parse)
+static void profiles_have_names_that_parse(void **state)
 {
+    (void)state;
     for (uint32_t i = 0; i < PROFILE_COUNT; i++) {
         enum profile profile = PROFILE_COUNT;
         assert_int_equal(profile_parse(bytes_of_text(profile_name(i)), &profile), ERR_OK);
@@ -194,3 +204,15 @@ UNIT_TEST(profiles_have_names_that_parse)
     assert_int_equal(profile, PROFILE_OBSERVED);
     expect_check_failure((void)profile_name(PROFILE_COUNT));
 }
+
+TEST_MAIN(fault,
+          TEST(only_kinds_of_the_menu_are_offered_and_neutral_ones_always),
+          TEST(the_clause_names_the_narrowest_profile),
+          TEST(wanted_narrows_what_is_offered),
+          TEST(a_kind_stops_at_its_cap_and_draws_go_on),
+          TEST(the_total_cap_counts_faults_only),
+          TEST(no_cap_means_255_faults_and_no_end_of_the_rules_of_a_service),
+          TEST(heal_ends_faults_order_and_latency_but_no_rule_of_a_service),
+          TEST(sites_that_share_a_place_do_not_mix),
+          TEST(the_last_end_of_a_fault_never_moves_back),
+          TEST(profiles_have_names_that_parse))

@@ -8,8 +8,9 @@
 #include <string.h>
 
 /* Every lane there is: its parts come back, and its name reads as the same lane. */
-UNIT_TEST(every_lane_survives_its_name)
+static void every_lane_survives_its_name(void **state)
 {
+    (void)state;
     for (uint32_t kind = LANE_NONE + 1; kind < LANE_KIND_COUNT; kind++) {
         for (uint32_t index = 0; index <= LANE_INDEX_MAX; index++) {
             const lane who = lane_make((enum lane_kind)kind, index);
@@ -25,8 +26,9 @@ UNIT_TEST(every_lane_survives_its_name)
     }
 }
 
-UNIT_TEST(names_read_as_documented)
+static void names_read_as_documented(void **state)
 {
+    (void)state;
     char name[LANE_NAME_SIZE];
 
     lane_name(lane_make(LANE_WRITER, 0), name);
@@ -38,8 +40,9 @@ UNIT_TEST(names_read_as_documented)
 }
 
 /* Every other spelling is refused, and the output stays as it was. */
-UNIT_TEST(other_spellings_are_invalid)
+static void other_spellings_are_invalid(void **state)
 {
+    (void)state;
     static const char *const bad[] = {
         "",
         "writer",
@@ -73,10 +76,17 @@ UNIT_TEST(other_spellings_are_invalid)
     }
 }
 
-UNIT_TEST(a_lane_out_of_range_is_a_broken_invariant)
+static void a_lane_out_of_range_is_a_broken_invariant(void **state)
 {
+    (void)state;
     expect_check_failure((void)lane_make(LANE_NONE, 0));
     expect_check_failure((void)lane_make(LANE_KIND_COUNT, 0));
     expect_check_failure((void)lane_make(LANE_WRITER, LANE_INDEX_MAX + 1));
     expect_check_failure((void)lane_kind_of(UINT16_MAX));
 }
+
+TEST_MAIN(lane,
+          TEST(every_lane_survives_its_name),
+          TEST(names_read_as_documented),
+          TEST(other_spellings_are_invalid),
+          TEST(a_lane_out_of_range_is_a_broken_invariant))

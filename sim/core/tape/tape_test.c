@@ -116,8 +116,9 @@ static void assert_fault_is_told(const struct read *read)
     assert_int_equal(read->header.scenario[0], 0);
 }
 
-UNIT_TEST(text_reads_and_writes_as_documented)
+static void text_reads_and_writes_as_documented(void **state)
 {
+    (void)state;
     struct read read;
     uint8_t memory[TEXT_CAPACITY];
 
@@ -139,8 +140,9 @@ UNIT_TEST(text_reads_and_writes_as_documented)
 }
 
 /* Goal: what a kept tape is to show comes back as it was written. Method: text to tape to text. */
-UNIT_TEST(what_a_kept_tape_must_show_comes_back)
+static void what_a_kept_tape_must_show_comes_back(void **state)
 {
+    (void)state;
     static const char kept[] = "sinkproof-tape 1\n"
                                "scenario cloudtasks/exactly-once\n"
                                "identity 0x000000000000002a\n"
@@ -163,8 +165,9 @@ UNIT_TEST(what_a_kept_tape_must_show_comes_back)
                        BYTES_LITERAL(kept));
 }
 
-UNIT_TEST(comments_blanks_and_line_ends_are_free)
+static void comments_blanks_and_line_ends_are_free(void **state)
 {
+    (void)state;
     struct read read;
     struct read other;
 
@@ -189,8 +192,9 @@ UNIT_TEST(comments_blanks_and_line_ends_are_free)
 }
 
 /* Names may hold blanks and '#'; a last line needs no newline once it is right. */
-UNIT_TEST(header_names_are_taken_as_they_are)
+static void header_names_are_taken_as_they_are(void **state)
 {
+    (void)state;
     struct read read;
 
     read_text(MAGIC "scenario my files/a #1.json\nidentity 0x0\nend 0", &read);
@@ -201,8 +205,9 @@ UNIT_TEST(header_names_are_taken_as_they_are)
 }
 
 /* What cannot be on a line is written so that the text can be read again. */
-UNIT_TEST(a_written_header_name_stays_on_its_line)
+static void a_written_header_name_stays_on_its_line(void **state)
 {
+    (void)state;
     const struct tape tape = {.identity = UINT64_MAX};
     const struct tape_header header = {.scenario = "a\nb\tc"};
     uint8_t memory[TEXT_CAPACITY];
@@ -214,8 +219,9 @@ UNIT_TEST(a_written_header_name_stays_on_its_line)
     assert_int_equal(read.tape.identity, UINT64_MAX);
 }
 
-UNIT_TEST(writing_measures_when_there_is_no_room)
+static void writing_measures_when_there_is_no_room(void **state)
 {
+    (void)state;
     struct read read;
     struct byte_writer writer;
     uint8_t memory[16] = {0};
@@ -229,8 +235,9 @@ UNIT_TEST(writing_measures_when_there_is_no_room)
     }
 }
 
-UNIT_TEST(what_the_registry_does_not_know_is_not_written)
+static void what_the_registry_does_not_know_is_not_written(void **state)
 {
+    (void)state;
     const struct tape_entry good = {
         .key = 0x1000, .lane = lane_make(LANE_WRITER, 0), .bound = 4, .value = 1};
     struct tape_entry entry = good;
@@ -250,8 +257,9 @@ UNIT_TEST(what_the_registry_does_not_know_is_not_written)
 }
 
 /* Each kind of bad line, with the code, the line and the heart of its message. */
-UNIT_TEST(bad_lines_are_told_apart)
+static void bad_lines_are_told_apart(void **state)
 {
+    (void)state;
     static const struct {
         const char *text;
         enum err err;
@@ -340,8 +348,9 @@ UNIT_TEST(bad_lines_are_told_apart)
 }
 
 /* A NUL, and bytes above 127, are data like any other. */
-UNIT_TEST(foreign_bytes_are_told_in_ascii)
+static void foreign_bytes_are_told_in_ascii(void **state)
 {
+    (void)state;
     static const uint8_t text[] = "sinkproof-tape 1\nidentity 0x1\n\0\xff\xc3+/\n";
     struct read read;
 
@@ -351,8 +360,9 @@ UNIT_TEST(foreign_bytes_are_told_in_ascii)
     assert_fault_is_told(&read);
 }
 
-UNIT_TEST(more_entries_than_room_is_a_limit)
+static void more_entries_than_room_is_a_limit(void **state)
 {
+    (void)state;
     struct tape_entry entries[2];
     struct tape tape = {.entries = entries, .capacity = 2, .count = 1, .identity = 8};
     struct tape_header header = {.profile = "kept"};
@@ -368,8 +378,9 @@ UNIT_TEST(more_entries_than_room_is_a_limit)
 }
 
 /* The menu has grown or shrunk since: the name decides, the old size stays as the bound. */
-UNIT_TEST(a_menu_of_another_size_is_read_by_name)
+static void a_menu_of_another_size_is_read_by_name(void **state)
 {
+    (void)state;
     static const struct choice_outcome grown_outcomes[] = {
         {"ok", 1, FAULT_NONE, NULL},
         {"new", 1, FAULT_CRASH, "X"},
@@ -416,8 +427,9 @@ UNIT_TEST(a_menu_of_another_size_is_read_by_name)
 }
 
 /* Draw from both sites until the tape holds some entries; then text and back, and replay. */
-UNIT_TEST(record_text_read_replay_is_equal)
+static void record_text_read_replay_is_equal(void **state)
 {
+    (void)state;
     void *run_memory = malloc(MEMORY_SIZE);
     uint8_t memory[TEXT_CAPACITY];
     struct arena arena;
@@ -463,8 +475,9 @@ UNIT_TEST(record_text_read_replay_is_equal)
 }
 
 /* Cut at every byte: only the last newline can be missed; all else is told as truncated. */
-UNIT_TEST(every_cut_is_noticed)
+static void every_cut_is_noticed(void **state)
 {
+    (void)state;
     const size_t size = strlen(sample);
 
     for (size_t cut = 0; cut < size; cut++) {
@@ -482,8 +495,9 @@ UNIT_TEST(every_cut_is_noticed)
 }
 
 /* Take each line out: an entry's is missed by the end line, a required one by the order. */
-UNIT_TEST(every_lost_line_is_noticed)
+static void every_lost_line_is_noticed(void **state)
 {
+    (void)state;
     const char *line = sample;
 
     for (uint32_t number = 1; *line != '\0'; number++) {
@@ -505,8 +519,9 @@ UNIT_TEST(every_lost_line_is_noticed)
 
 /* Every single-byte change of the sample, all 255 of each place: an error that is told, or a tape
  * that writes and reads as itself. */
-UNIT_TEST(every_changed_byte_is_an_error_or_another_tape)
+static void every_changed_byte_is_an_error_or_another_tape(void **state)
 {
+    (void)state;
     uint8_t memory[TEXT_CAPACITY];
     uint8_t text[sizeof(sample)];
     const size_t size = strlen(sample);
@@ -536,8 +551,9 @@ UNIT_TEST(every_changed_byte_is_an_error_or_another_tape)
 }
 
 /* Random bytes, and random pieces of a tape in random order, never do more than fail. */
-UNIT_TEST(rubbish_is_an_error)
+static void rubbish_is_an_error(void **state)
 {
+    (void)state;
     uint8_t text[256];
 
     for (uint64_t round = 0; round < 20000; round++) {
@@ -565,8 +581,9 @@ static struct tape read_fuzz(struct bytes source, struct tape_entry *entries, ui
 }
 
 /* Any bytes give a valid tape, and the tape written gives itself. */
-UNIT_TEST(any_bytes_are_a_fuzz_tape)
+static void any_bytes_are_a_fuzz_tape(void **state)
 {
+    (void)state;
     for (uint64_t round = 0; round < 5000; round++) {
         uint8_t source[200];
         uint8_t written[200];
@@ -606,8 +623,9 @@ UNIT_TEST(any_bytes_are_a_fuzz_tape)
 }
 
 /* The layout is fixed, because corpora are kept. */
-UNIT_TEST(the_fuzz_layout_is_pinned)
+static void the_fuzz_layout_is_pinned(void **state)
 {
+    (void)state;
     static const uint8_t source[] = {
         0x00, 0x10, 0x01, 0x20, 0x03, 0x00, 0x00, 0x02, /* known site, writer1, 3, 2 */
         0x05, 0x00, 0x00, 0x00, 0xff, 0xff, 0xff, 0x03, /* 5 modulo 2 is crash, kind 0, 3 % 2 */
@@ -628,8 +646,9 @@ UNIT_TEST(the_fuzz_layout_is_pinned)
     assert_int_equal(read_fuzz((struct bytes){source, sizeof(source)}, entries, 1).count, 1);
 }
 
-UNIT_TEST(a_fuzz_tape_leaves_out_what_it_cannot_hold)
+static void a_fuzz_tape_leaves_out_what_it_cannot_hold(void **state)
 {
+    (void)state;
     struct read read;
     struct byte_writer writer;
     uint8_t memory[64];
@@ -644,8 +663,9 @@ UNIT_TEST(a_fuzz_tape_leaves_out_what_it_cannot_hold)
     assert_true(same_entry(&entries[1], &read.entries[1]));
 }
 
-UNIT_TEST(an_empty_registry_reads_no_fuzz_tape)
+static void an_empty_registry_reads_no_fuzz_tape(void **state)
 {
+    (void)state;
     const struct choice_registry none = {0};
     struct tape_entry entries[2];
     struct tape tape = {.entries = entries, .capacity = 2};
@@ -653,3 +673,25 @@ UNIT_TEST(an_empty_registry_reads_no_fuzz_tape)
     tape_read_fuzz(BYTES_LITERAL("0123456789abcdef"), &none, &tape);
     assert_int_equal(tape.count, 0);
 }
+
+TEST_MAIN(tape,
+          TEST(text_reads_and_writes_as_documented),
+          TEST(comments_blanks_and_line_ends_are_free),
+          TEST(what_a_kept_tape_must_show_comes_back),
+          TEST(header_names_are_taken_as_they_are),
+          TEST(a_written_header_name_stays_on_its_line),
+          TEST(writing_measures_when_there_is_no_room),
+          TEST(what_the_registry_does_not_know_is_not_written),
+          TEST(bad_lines_are_told_apart),
+          TEST(foreign_bytes_are_told_in_ascii),
+          TEST(more_entries_than_room_is_a_limit),
+          TEST(a_menu_of_another_size_is_read_by_name),
+          TEST(record_text_read_replay_is_equal),
+          TEST(every_cut_is_noticed),
+          TEST(every_lost_line_is_noticed),
+          TEST(every_changed_byte_is_an_error_or_another_tape),
+          TEST(rubbish_is_an_error),
+          TEST(any_bytes_are_a_fuzz_tape),
+          TEST(the_fuzz_layout_is_pinned),
+          TEST(a_fuzz_tape_leaves_out_what_it_cannot_hold),
+          TEST(an_empty_registry_reads_no_fuzz_tape))

@@ -40,8 +40,9 @@ static const char *const values[][2] = {
     {"id,cents\n{n},5\n", "@data=id,cents |@data={n},5 |"},
 };
 
-UNIT_TEST(a_value_has_one_part_for_each_message)
+static void a_value_has_one_part_for_each_message(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     for (size_t i = 0; i < ARRAY_COUNT(values); i++) {
         assert_string_equal(printed(&pool, markers_fill(&pool, bytes_of_text(values[i][0]), 1)),
@@ -50,8 +51,9 @@ UNIT_TEST(a_value_has_one_part_for_each_message)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(damaged_values_keep_their_marker_and_variants_their_form)
+static void damaged_values_keep_their_marker_and_variants_their_form(void **state)
 {
+    (void)state;
     for (uint64_t seed = 1; seed <= 3000; seed++) {
         struct text_pool pool = {0};
         const uint64_t random = digest_mix(seed);
@@ -68,8 +70,9 @@ UNIT_TEST(damaged_values_keep_their_marker_and_variants_their_form)
     }
 }
 
-UNIT_TEST(names_match_patterns_and_flags)
+static void names_match_patterns_and_flags(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     assert_string_equal(names_pattern(&pool, BYTES_LITERAL("tmp_123e4567-dead-42d3_rows_2027")),
                         "tmp_#_rows_#");
@@ -93,8 +96,9 @@ varied(struct text_pool *pool, const char *content, enum setup_syntax syntax, ui
     return text;
 }
 
-UNIT_TEST(a_variant_of_a_setup_changes_only_its_values)
+static void a_variant_of_a_setup_changes_only_its_values(void **state)
 {
+    (void)state;
     static const char json[] =
         "{\"k\": \"acme\", \"id\": \"o-{n}\", \"m\": {n}, \"v\": [\"gold\", 12, true]}";
     static const char sql[] =
@@ -116,3 +120,9 @@ UNIT_TEST(a_variant_of_a_setup_changes_only_its_values)
                         "acme,fold\n");
     text_pool_fini(&pool);
 }
+
+TEST_MAIN(contents,
+          TEST(a_value_has_one_part_for_each_message),
+          TEST(damaged_values_keep_their_marker_and_variants_their_form),
+          TEST(names_match_patterns_and_flags),
+          TEST(a_variant_of_a_setup_changes_only_its_values))

@@ -30,8 +30,9 @@ static struct holdings *with_large_setup(void)
     return holdings;
 }
 
-UNIT_TEST(a_write_or_deletion_finds_what_was_in_its_place)
+static void a_write_or_deletion_finds_what_was_in_its_place(void **state)
 {
+    (void)state;
     struct holdings *holdings = with_large_setup();
     const struct holding *written = change(holdings, HOLDINGS_GIVEN_MAX + 1, "{\"cents\":9}", 1);
     const struct holding *given = holdings->woken_or_null;
@@ -44,8 +45,9 @@ UNIT_TEST(a_write_or_deletion_finds_what_was_in_its_place)
     holdings_destroy(holdings);
 }
 
-UNIT_TEST(an_untouched_place_is_known_after_the_run)
+static void an_untouched_place_is_known_after_the_run(void **state)
 {
+    (void)state;
     struct holdings *touched = with_large_setup();
     struct holdings *untouched = with_large_setup();
     holdings_end(untouched);
@@ -55,3 +57,7 @@ UNIT_TEST(an_untouched_place_is_known_after_the_run)
     holdings_destroy(touched);
     holdings_destroy(untouched);
 }
+
+TEST_MAIN(dormant,
+          TEST(a_write_or_deletion_finds_what_was_in_its_place),
+          TEST(an_untouched_place_is_known_after_the_run))

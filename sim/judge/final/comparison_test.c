@@ -185,8 +185,9 @@ static struct bench_result check(struct text_pool *pool, const struct plan *plan
 }
 
 /* The same worker without the damage must hold, and get no question. */
-UNIT_TEST(no_damage_passes_without_a_question)
+static void no_damage_passes_without_a_question(void **state)
 {
+    (void)state;
     uint32_t wrong = 0;
     for (uint64_t seed = 1; seed <= SEED_COUNT; seed++) {
         struct text_pool pool = {0};
@@ -211,8 +212,9 @@ UNIT_TEST(no_damage_passes_without_a_question)
 }
 
 /* A question is not enough for these. */
-UNIT_TEST(damage_to_what_follows_the_input_is_a_finding)
+static void damage_to_what_follows_the_input_is_a_finding(void **state)
 {
+    (void)state;
     static const enum column columns[] = {COPIED, LOOKED_UP, HASHED, SERIAL, TOKEN};
     for (size_t i = 0; i < 2 * ARRAY_COUNT(columns); i++) {
         struct text_pool pool = {0};
@@ -240,11 +242,17 @@ static void store_with_generated_id(struct bench *b)
 }
 
 /* Three in a hundred of Firestore's ids have only letters, so a trial may well see none of those. */
-UNIT_TEST(a_generated_id_may_lack_digits)
+static void a_generated_id_may_lack_digits(void **state)
 {
     static const char *const names[BENCH_NAME_COUNT] = {"zero", "one", "two", "three"};
+    (void)state;
     struct text_pool pool = {0};
     const struct bench_worker worker = {.handle = store_with_generated_id};
     assert_int_equal(bench_check(&pool, &worker, names).verdict, BENCH_HOLDS);
     text_pool_fini(&pool);
 }
+
+TEST_MAIN(comparison,
+          TEST(a_generated_id_may_lack_digits),
+          TEST(no_damage_passes_without_a_question),
+          TEST(damage_to_what_follows_the_input_is_a_finding))

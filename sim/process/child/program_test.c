@@ -35,8 +35,9 @@ static enum program_kind kind_of(struct image image)
     return program_kind_of((struct bytes){(const uint8_t *)&image, sizeof(image)});
 }
 
-UNIT_TEST(each_kind_is_told_apart)
+static void each_kind_is_told_apart(void **state)
 {
+    (void)state;
     const struct bytes go_note = BYTES_LITERAL("\4\0\0\0\123\0\0\0\4\0\0\0Go\0\0");
     const struct bytes gnu_note = BYTES_LITERAL("\4\0\0\0\24\0\0\0\3\0\0\0GNU\0");
     assert_int_equal(kind_of(image_of(ET_EXEC, PT_NOTE, go_note)), PROGRAM_GO);
@@ -55,8 +56,9 @@ UNIT_TEST(each_kind_is_told_apart)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(damage_outside_the_path_never_makes_a_program_musl)
+static void damage_outside_the_path_never_makes_a_program_musl(void **state)
 {
+    (void)state;
     for (uint64_t seed = 1; seed <= 20000; seed++) {
         struct image image = image_of(ET_DYN, PT_INTERP, BYTES_LITERAL("/lib64/ld-linux.so.2"));
         for (uint64_t i = 0; i < 3; i++) {
@@ -68,3 +70,7 @@ UNIT_TEST(damage_outside_the_path_never_makes_a_program_musl)
                              PROGRAM_MUSL);
     }
 }
+
+TEST_MAIN(program,
+          cmocka_unit_test(each_kind_is_told_apart),
+          cmocka_unit_test(damage_outside_the_path_never_makes_a_program_musl))

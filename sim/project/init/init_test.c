@@ -60,7 +60,7 @@ static void try_examples(struct workshop *workshop, const struct example *exampl
 }
 
 /* clang-format off */
-TEST_IN_WORKSHOP(a_declared_command_is_moved_out_of_its_container)
+static void a_declared_command_is_moved_out_of_its_container(void **state)
 {
     static const struct example examples[] = {
         {AT("Dockerfile") "FROM python AS base\nARG APP=main\nENV TABLE=shop.orders PATH=/app \\\n"
@@ -128,7 +128,7 @@ TEST_IN_WORKSHOP(a_declared_command_is_moved_out_of_its_container)
     try_examples(*state, examples, ARRAY_COUNT(examples));
 }
 
-TEST_IN_WORKSHOP(a_manifest_names_what_is_built)
+static void a_manifest_names_what_is_built(void **state)
 {
     static const struct example examples[] = {
         {AT("pom.xml") POM("exec-maven-plugin", "<mainClass>${main}</mainClass>") JAVA_FILES,
@@ -152,7 +152,7 @@ TEST_IN_WORKSHOP(a_manifest_names_what_is_built)
     try_examples(*state, examples, ARRAY_COUNT(examples));
 }
 
-TEST_IN_WORKSHOP(without_a_declaration_the_command_is_called_a_guess)
+static void without_a_declaration_the_command_is_called_a_guess(void **state)
 {
     static const struct example examples[] = {
         {AT("run.py") "from source import read\nif __name__ == '__main__':\n  read()\n"
@@ -169,7 +169,7 @@ TEST_IN_WORKSHOP(without_a_declaration_the_command_is_called_a_guess)
     try_examples(*state, examples, ARRAY_COUNT(examples));
 }
 
-TEST_IN_WORKSHOP(in_doubt_it_lists_the_candidates_and_asks)
+static void in_doubt_it_lists_the_candidates_and_asks(void **state)
 {
     static const struct example examples[] = {
         {AT("a.py") PYTHON_MAIN AT("b.py") PYTHON_MAIN,
@@ -210,7 +210,7 @@ TEST_IN_WORKSHOP(in_doubt_it_lists_the_candidates_and_asks)
     }
 }
 
-TEST_IN_WORKSHOP(gradles_comments_name_no_version)
+static void gradles_comments_name_no_version(void **state)
 {
     static const struct example examples[] = {
         {AT("build.gradle") "/* Before:\next.flinkVersion = '1.18.1'\n*/\n"
@@ -221,7 +221,7 @@ TEST_IN_WORKSHOP(gradles_comments_name_no_version)
     try_examples(*state, examples, ARRAY_COUNT(examples));
 }
 
-TEST_IN_WORKSHOP(samples_come_from_fixtures)
+static void samples_come_from_fixtures(void **state)
 {
 #define WORKER AT("w.py") PYTHON_MAIN
     static const struct example examples[] = {
@@ -241,7 +241,7 @@ TEST_IN_WORKSHOP(samples_come_from_fixtures)
 
 /* clang-format on */
 
-TEST_IN_WORKSHOP(init_recognises_each_template)
+static void init_recognises_each_template(void **state)
 {
     workshop_must(*state,
                   "for kind in worker python sql connect java; do"
@@ -260,7 +260,7 @@ TEST_IN_WORKSHOP(init_recognises_each_template)
     workshop_must(*state, "test $(grep -c '^  [a-zA-Z]' sinkproof.yaml) = 6", 0);
 }
 
-TEST_IN_WORKSHOP(init_names_a_jobs_jar_before_its_build)
+static void init_names_a_jobs_jar_before_its_build(void **state)
 {
     workshop_must(*state, "mkdir -p m/src/main m/src/test m/target m/conf", 0);
     workshop_write(*state,
@@ -283,7 +283,7 @@ TEST_IN_WORKSHOP(init_names_a_jobs_jar_before_its_build)
     workshop_says(*state, "m/target/stock.jar: there is no such file");
 }
 
-TEST_IN_WORKSHOP(init_overwrites_nothing_and_invents_nothing)
+static void init_overwrites_nothing_and_invents_nothing(void **state)
 {
     workshop_must(*state, "$SINKPROOF init", 2);
     workshop_must(*state, "ln -s precious sinkproof.yaml && $SINKPROOF init -- node w.js", 2);
@@ -295,9 +295,21 @@ TEST_IN_WORKSHOP(init_overwrites_nothing_and_invents_nothing)
     workshop_must(*state, "grep -x mine worker.samples.jsonl", 0);
 }
 
-TEST_IN_WORKSHOP(scripts_that_call_each_other_end)
+static void scripts_that_call_each_other_end(void **state)
 {
     workshop_write(*state, "package.json", "{\"scripts\": {\"start\": \"npm start && sh a.sh\"}}");
     workshop_write(*state, "a.sh", "sh a.sh; sh a.sh\n");
     workshop_must(*state, "$SINKPROOF init", 2);
 }
+
+TEST_MAIN(init,
+          WORKSHOP_TEST(a_declared_command_is_moved_out_of_its_container),
+          WORKSHOP_TEST(a_manifest_names_what_is_built),
+          WORKSHOP_TEST(without_a_declaration_the_command_is_called_a_guess),
+          WORKSHOP_TEST(in_doubt_it_lists_the_candidates_and_asks),
+          WORKSHOP_TEST(gradles_comments_name_no_version),
+          WORKSHOP_TEST(samples_come_from_fixtures),
+          WORKSHOP_TEST(init_recognises_each_template),
+          WORKSHOP_TEST(init_names_a_jobs_jar_before_its_build),
+          WORKSHOP_TEST(init_overwrites_nothing_and_invents_nothing),
+          WORKSHOP_TEST(scripts_that_call_each_other_end))

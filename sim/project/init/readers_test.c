@@ -32,8 +32,9 @@ static const char *random_text(struct text_pool *texts, uint64_t *seed, const ch
     return text;
 }
 
-UNIT_TEST(shell_text_gives_the_words_that_a_shell_would)
+static void shell_text_gives_the_words_that_a_shell_would(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"a && b || c; d | e # f\ng &", "[a][b][c][d][e][g]"},
         {"a $TWO \"$TWO\" '$TWO' $NONE ${NONE:-c}d", "[a a b 'a b' '$TWO' cd]"},
@@ -48,8 +49,9 @@ UNIT_TEST(shell_text_gives_the_words_that_a_shell_would)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_quoted_word_is_read_back)
+static void a_quoted_word_is_read_back(void **state)
 {
+    (void)state;
     uint64_t seed = 1;
     for (uint32_t i = 0; i < ROUNDS; i++) {
         struct text_pool texts = {0};
@@ -60,8 +62,9 @@ UNIT_TEST(a_quoted_word_is_read_back)
     }
 }
 
-UNIT_TEST(damage_before_an_instruction_does_not_hide_it)
+static void damage_before_an_instruction_does_not_hide_it(void **state)
 {
+    (void)state;
     uint64_t seed = 2;
     for (uint32_t i = 0; i < ROUNDS; i++) {
         struct text_pool texts = {0};
@@ -76,3 +79,8 @@ UNIT_TEST(damage_before_an_instruction_does_not_hide_it)
         text_pool_fini(&texts);
     }
 }
+
+TEST_MAIN(readers,
+          TEST(shell_text_gives_the_words_that_a_shell_would),
+          TEST(a_quoted_word_is_read_back),
+          TEST(damage_before_an_instruction_does_not_hide_it))

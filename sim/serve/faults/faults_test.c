@@ -105,8 +105,9 @@ static uint32_t stored(const struct client *client)
     return count;
 }
 
-UNIT_TEST(each_fault_has_its_form_and_its_effect)
+static void each_fault_has_its_form_and_its_effect(void **state)
 {
+    (void)state;
     static const struct {
         const char *script;
         uint32_t status;
@@ -141,8 +142,9 @@ UNIT_TEST(each_fault_has_its_form_and_its_effect)
 }
 
 /* The counts of stored messages: after the retry, the next write, a pause and a write, and the end. */
-UNIT_TEST(a_late_write_lands_on_its_event)
+static void a_late_write_lands_on_its_event(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"Publish=applied_later", "1 3 4 4"},
         {"Publish=applied_after_restart", "1 2 4 4"},
@@ -178,8 +180,9 @@ static struct served_verdict write_all(struct client *client, uint32_t count, ui
     return end(client, CLIENT_END_OTHER);
 }
 
-UNIT_TEST(the_first_seed_reaches_the_last_call_of_a_long_run)
+static void the_first_seed_reaches_the_last_call_of_a_long_run(void **state)
 {
+    (void)state;
     struct client client;
     start(&client, "seed", "1", 1000);
     const struct served_verdict verdict = write_all(&client, 1000, 999);
@@ -189,8 +192,9 @@ UNIT_TEST(the_first_seed_reaches_the_last_call_of_a_long_run)
     stop(&client);
 }
 
-UNIT_TEST(no_seed_blames_a_correct_client)
+static void no_seed_blames_a_correct_client(void **state)
 {
+    (void)state;
     for (uint32_t seed = 1; seed <= 200; seed++) {
         const uint32_t records = seed <= 40 ? 30 : 2; /* a short run must get a fault too */
         struct client client;
@@ -225,8 +229,9 @@ static struct trial_result run_trial(void *context, const struct fault_trial *tr
     return result;
 }
 
-UNIT_TEST(explore_tries_every_fault_on_the_first_middle_and_last_call)
+static void explore_tries_every_fault_on_the_first_middle_and_last_call(void **state)
 {
+    (void)state;
     for (uint32_t careless_at = 0; careless_at <= 60; careless_at += 20) {
         struct exploration exploration = {.careless_at = careless_at};
         struct text_pool pool = {0};
@@ -272,8 +277,9 @@ static struct trial_result run_rewriting(void *context, const struct fault_trial
     return result;
 }
 
-UNIT_TEST(explore_reaches_the_true_last_call_and_holds_one_write_at_a_time)
+static void explore_reaches_the_true_last_call_and_holds_one_write_at_a_time(void **state)
 {
+    (void)state;
     struct rewriting rewriting = {.runs = ""};
     explore(&rewriting.coverage, &rewriting, run_rewriting);
     for (uint32_t nth = 1; nth <= 9; nth += 4) {
@@ -288,8 +294,9 @@ UNIT_TEST(explore_reaches_the_true_last_call_and_holds_one_write_at_a_time)
     text_pool_fini(&rewriting.texts);
 }
 
-UNIT_TEST(a_client_may_stop_only_after_a_severe_fault)
+static void a_client_may_stop_only_after_a_severe_fault(void **state)
 {
+    (void)state;
     static const char *const scripts[] = {"Publish=refused_unavailable",
                                           "Publish=refused_permission",
                                           "Publish=outage_past_retries",
@@ -307,8 +314,9 @@ UNIT_TEST(a_client_may_stop_only_after_a_severe_fault)
     }
 }
 
-UNIT_TEST(a_write_that_is_refused_at_every_restart_is_stuck)
+static void a_write_that_is_refused_at_every_restart_is_stuck(void **state)
 {
+    (void)state;
     struct client client;
     start(&client, "faults", "none", 2);
     assert_int_equal(publish(&client, 0), 200);
@@ -319,8 +327,9 @@ UNIT_TEST(a_write_that_is_refused_at_every_restart_is_stuck)
     stop(&client);
 }
 
-UNIT_TEST(a_reset_starts_afresh_with_other_settings)
+static void a_reset_starts_afresh_with_other_settings(void **state)
 {
+    (void)state;
     struct client client;
     start(&client, "faults", "none", 2);
     assert_int_equal(publish(&client, 1), 200);
@@ -338,8 +347,9 @@ UNIT_TEST(a_reset_starts_afresh_with_other_settings)
     stop(&client);
 }
 
-UNIT_TEST(a_script_that_cannot_fire_is_refused_or_explained)
+static void a_script_that_cannot_fire_is_refused_or_explained(void **state)
 {
+    (void)state;
     struct client client;
     start(&client, "faults", "Publish=goaway", 1);
     assert_int_equal(publish(&client, 0), 200);
@@ -353,8 +363,9 @@ UNIT_TEST(a_script_that_cannot_fire_is_refused_or_explained)
     stop(&client);
 }
 
-UNIT_TEST(a_silent_stream_is_reset_after_half_a_minute)
+static void a_silent_stream_is_reset_after_half_a_minute(void **state)
 {
+    (void)state;
     struct client client;
     start(&client, "faults", "AppendRows=silent_not_applied", 1);
     client.status = PENDING;
@@ -372,8 +383,9 @@ UNIT_TEST(a_silent_stream_is_reset_after_half_a_minute)
     stop(&client);
 }
 
-UNIT_TEST(every_kind_of_destination_can_be_declared)
+static void every_kind_of_destination_can_be_declared(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"locations/l/queues/q", ""},
         {"instances/i/tables/t", "a b"},
@@ -396,8 +408,9 @@ UNIT_TEST(every_kind_of_destination_can_be_declared)
     stop(&client);
 }
 
-UNIT_TEST(the_seed_for_partial_failures_is_not_spent_on_a_quota)
+static void the_seed_for_partial_failures_is_not_spent_on_a_quota(void **state)
 {
+    (void)state;
     struct client client;
     start(&client, "seed", "4", 2);
     assert_int_equal(post(&client,
@@ -412,3 +425,18 @@ UNIT_TEST(the_seed_for_partial_failures_is_not_spent_on_a_quota)
     assert_non_null(strstr(client.body, "insertErrors"));
     stop(&client);
 }
+
+TEST_MAIN(faults,
+          TEST(each_fault_has_its_form_and_its_effect),
+          TEST(a_late_write_lands_on_its_event),
+          TEST(the_first_seed_reaches_the_last_call_of_a_long_run),
+          TEST(the_seed_for_partial_failures_is_not_spent_on_a_quota),
+          TEST(no_seed_blames_a_correct_client),
+          TEST(explore_tries_every_fault_on_the_first_middle_and_last_call),
+          TEST(explore_reaches_the_true_last_call_and_holds_one_write_at_a_time),
+          TEST(a_client_may_stop_only_after_a_severe_fault),
+          TEST(a_write_that_is_refused_at_every_restart_is_stuck),
+          TEST(a_reset_starts_afresh_with_other_settings),
+          TEST(a_script_that_cannot_fire_is_refused_or_explained),
+          TEST(a_silent_stream_is_reset_after_half_a_minute),
+          TEST(every_kind_of_destination_can_be_declared))

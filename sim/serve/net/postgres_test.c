@@ -165,8 +165,9 @@ static void stop(struct server *server)
     text_pool_fini(&server->texts);
 }
 
-UNIT_TEST(the_verdict_follows_what_was_committed)
+static void the_verdict_follows_what_was_committed(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {BOTH, NULL},
         {"BEGIN; " BOTH "; DELETE FROM t WHERE id = 'a'; INSERT INTO t VALUES ('a', 1); END", NULL},
@@ -186,8 +187,9 @@ UNIT_TEST(the_verdict_follows_what_was_committed)
     }
 }
 
-UNIT_TEST(a_lost_connection_leaves_a_commit_in_doubt)
+static void a_lost_connection_leaves_a_commit_in_doubt(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"postgres.commit#1=lost_before", "0,SELECT 1,I"},
         {"postgres.commit#1=lost_after", "2,SELECT 1,I"},
@@ -206,8 +208,9 @@ UNIT_TEST(a_lost_connection_leaves_a_commit_in_doubt)
     }
 }
 
-UNIT_TEST(a_late_commit_lands_when_a_retry_waits_for_its_locks)
+static void a_late_commit_lands_when_a_retry_waits_for_its_locks(void **state)
 {
+    (void)state;
     static const char *const faults[] = {"RoundTrip#4=applied_later", "RoundTrip#4=applied_at_end"};
     for (size_t i = 0; i < ARRAY_COUNT(faults); i++) {
         struct server server;
@@ -222,8 +225,9 @@ UNIT_TEST(a_late_commit_lands_when_a_retry_waits_for_its_locks)
     }
 }
 
-UNIT_TEST(nothing_takes_effect_after_a_lost_part_of_a_pipeline)
+static void nothing_takes_effect_after_a_lost_part_of_a_pipeline(void **state)
 {
+    (void)state;
     struct server server;
     start(&server, "RoundTrip#4=refused_unavailable");
     EXPECT(0, "BEGIN; " BOTH, "BEGIN,INSERT 0 2,T");
@@ -240,8 +244,9 @@ UNIT_TEST(nothing_takes_effect_after_a_lost_part_of_a_pipeline)
     stop(&server);
 }
 
-UNIT_TEST(a_commit_after_a_deadlock_rolls_back_without_an_error)
+static void a_commit_after_a_deadlock_rolls_back_without_an_error(void **state)
 {
+    (void)state;
     struct server server;
     start(&server, "postgres.write#2=deadlock,postgres.commit#1=serialization_failure");
     EXPECT(0, "BEGIN; " BOTH, "BEGIN,INSERT 0 2,T");
@@ -253,8 +258,9 @@ UNIT_TEST(a_commit_after_a_deadlock_rolls_back_without_an_error)
     stop(&server);
 }
 
-UNIT_TEST(a_restart_ends_all_sessions_and_keeps_prepared_transactions)
+static void a_restart_ends_all_sessions_and_keeps_prepared_transactions(void **state)
 {
+    (void)state;
     struct server server;
     start(&server, "postgres.write#3=restart");
     EXPECT(0, "BEGIN; " BOTH "; PREPARE TRANSACTION 'x'", "BEGIN,INSERT 0 2,PREPARE TRANSACTION,I");
@@ -268,8 +274,9 @@ UNIT_TEST(a_restart_ends_all_sessions_and_keeps_prepared_transactions)
     stop(&server);
 }
 
-UNIT_TEST(a_wait_ends_with_the_other_transaction_or_with_a_timeout)
+static void a_wait_ends_with_the_other_transaction_or_with_a_timeout(void **state)
 {
+    (void)state;
     struct server server;
     start(&server, "none");
     EXPECT(0, "BEGIN; INSERT INTO t VALUES ('b', 7)", "BEGIN,INSERT 0 1,T");
@@ -283,8 +290,9 @@ UNIT_TEST(a_wait_ends_with_the_other_transaction_or_with_a_timeout)
     stop(&server);
 }
 
-UNIT_TEST(serializable_transactions_cannot_both_miss_a_row)
+static void serializable_transactions_cannot_both_miss_a_row(void **state)
 {
+    (void)state;
     struct server server;
     start(&server, "none");
     for (uint32_t i = 0; i < 2; i++) {
@@ -298,8 +306,9 @@ UNIT_TEST(serializable_transactions_cannot_both_miss_a_row)
     stop(&server);
 }
 
-UNIT_TEST(a_refusal_names_the_statement)
+static void a_refusal_names_the_statement(void **state)
 {
+    (void)state;
     static const char *const refused[] = {"MERGE INTO t USING log ON true",
                                           "SELECT id FROM t GROUP BY id",
                                           "SET synchronous_commit = off",
@@ -320,8 +329,9 @@ UNIT_TEST(a_refusal_names_the_statement)
     }
 }
 
-UNIT_TEST(limits_end_a_statement_or_a_connection)
+static void limits_end_a_statement_or_a_connection(void **state)
 {
+    (void)state;
     struct server server;
     start(&server, "none");
     const char *nested = "SELECT ";
@@ -358,8 +368,9 @@ static struct buffer pipeline(void)
     return data;
 }
 
-UNIT_TEST(responses_do_not_depend_on_how_bytes_arrive)
+static void responses_do_not_depend_on_how_bytes_arrive(void **state)
 {
+    (void)state;
     struct buffer data = pipeline();
     for (uint64_t seed = 0; seed < 30; seed++) {
         struct server server;
@@ -376,8 +387,9 @@ UNIT_TEST(responses_do_not_depend_on_how_bytes_arrive)
     buffer_fini(&data);
 }
 
-UNIT_TEST(a_damaged_connection_harms_no_other)
+static void a_damaged_connection_harms_no_other(void **state)
 {
+    (void)state;
     struct server server;
     start(&server, "none");
     for (uint64_t seed = 0; seed < 1000; seed++) {
@@ -395,8 +407,9 @@ UNIT_TEST(a_damaged_connection_harms_no_other)
     stop(&server);
 }
 
-UNIT_TEST(the_text_of_a_double_reads_back_as_the_same_number)
+static void the_text_of_a_double_reads_back_as_the_same_number(void **state)
 {
+    (void)state;
     struct testkit *kit = testkit_open(&postgres_model, PROFILE_DOCUMENTED);
     struct model_scratch scratch = {.arena = kit->world->arena};
     struct text_pool texts = {0};
@@ -418,8 +431,9 @@ UNIT_TEST(the_text_of_a_double_reads_back_as_the_same_number)
     testkit_close(kit);
 }
 
-UNIT_TEST(tables_can_be_declared)
+static void tables_can_be_declared(void **state)
 {
+    (void)state;
     struct server server;
     start(&server, "none");
     json_t *flag = json_object();
@@ -435,3 +449,19 @@ UNIT_TEST(tables_can_be_declared)
     assert_non_null(creation_of_one(server.backend, LITERAL("postgres"), LITERAL("")));
     stop(&server);
 }
+
+TEST_MAIN(postgres,
+          TEST(tables_can_be_declared),
+          TEST(the_verdict_follows_what_was_committed),
+          TEST(a_lost_connection_leaves_a_commit_in_doubt),
+          TEST(a_late_commit_lands_when_a_retry_waits_for_its_locks),
+          TEST(nothing_takes_effect_after_a_lost_part_of_a_pipeline),
+          TEST(a_commit_after_a_deadlock_rolls_back_without_an_error),
+          TEST(a_restart_ends_all_sessions_and_keeps_prepared_transactions),
+          TEST(a_wait_ends_with_the_other_transaction_or_with_a_timeout),
+          TEST(serializable_transactions_cannot_both_miss_a_row),
+          TEST(a_refusal_names_the_statement),
+          TEST(limits_end_a_statement_or_a_connection),
+          TEST(responses_do_not_depend_on_how_bytes_arrive),
+          TEST(a_damaged_connection_harms_no_other),
+          TEST(the_text_of_a_double_reads_back_as_the_same_number))

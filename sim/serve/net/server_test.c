@@ -282,7 +282,7 @@ static void assert_still_serves(struct served *served, const char *note)
     workshop_says(served->workshop, note);
 }
 
-UNIT_TEST_WITH(bad_messages_get_a_status, start_server, clean_up)
+static void bad_messages_get_a_status(void **state)
 {
     struct served *served = *state;
     const struct bytes oversized = repeated(served, '[', EDGE_MESSAGE_MAX + 1);
@@ -315,7 +315,7 @@ UNIT_TEST_WITH(bad_messages_get_a_status, start_server, clean_up)
     assert_still_serves(served, "/no.Such/Method");
 }
 
-UNIT_TEST_WITH(an_upload_that_never_ends_is_cut_off, start_server, clean_up)
+static void an_upload_that_never_ends_is_cut_off(void **state)
 {
     const struct bytes part = repeated(*state, 'x', (size_t)1 << 20);
     const int client = connect_and_send(
@@ -331,9 +331,7 @@ UNIT_TEST_WITH(an_upload_that_never_ends_is_cut_off, start_server, clean_up)
     assert_still_serves(*state, EDGE_TOO_LARGE);
 }
 
-UNIT_TEST_WITH(stalled_and_vanished_clients_are_dropped_but_idle_ones_are_not,
-               start_server,
-               clean_up)
+static void stalled_and_vanished_clients_are_dropped_but_idle_ones_are_not(void **state)
 {
     struct served *served = *state;
     const int idle = connect_and_send(served, BYTES_LITERAL(PREFACE));
@@ -367,7 +365,7 @@ UNIT_TEST_WITH(stalled_and_vanished_clients_are_dropped_but_idle_ones_are_not,
     assert_still_serves(served, "--stall-after");
 }
 
-UNIT_TEST_WITH(a_connection_that_http2_ends_is_reported, start_server, clean_up)
+static void a_connection_that_http2_ends_is_reported(void **state)
 {
     const int client = open_call(*state, PUBLISH);
     put_frame(client, NGHTTP2_PING, NGHTTP2_FLAG_NONE, BYTES_LITERAL("on call1"));
@@ -375,7 +373,7 @@ UNIT_TEST_WITH(a_connection_that_http2_ends_is_reported, start_server, clean_up)
     assert_still_serves(*state, "rules of HTTP/2");
 }
 
-UNIT_TEST_WITH(idle_connections_do_not_lock_others_out, start_server, clean_up)
+static void idle_connections_do_not_lock_others_out(void **state)
 {
     int clients[EDGE_CONNECTIONS_MAX + 8];
     for (size_t i = 0; i < ARRAY_COUNT(clients); i++) {
@@ -387,7 +385,7 @@ UNIT_TEST_WITH(idle_connections_do_not_lock_others_out, start_server, clean_up)
     }
 }
 
-UNIT_TEST_WITH(a_killed_server_has_recorded_all_that_it_acknowledged, start_server, clean_up)
+static void a_killed_server_has_recorded_all_that_it_acknowledged(void **state)
 {
     struct served *served = *state;
     assert_int_equal(call(served, CREATE_TOPIC, false, BYTES_LITERAL(TOPIC)), PORT_OK);
@@ -405,7 +403,7 @@ UNIT_TEST_WITH(a_killed_server_has_recorded_all_that_it_acknowledged, start_serv
     workshop_says(served->workshop, "No space left");
 }
 
-UNIT_TEST_WITH(a_foreign_host_is_refused_on_loopback, start_server, clean_up)
+static void a_foreign_host_is_refused_on_loopback(void **state)
 {
     const int client = connect_and_send(
         *state, BYTES_LITERAL("GET /sinkproof/status HTTP/1.1\r\nHost: other.example\r\n\r\n"));
@@ -439,7 +437,7 @@ static uint32_t frames_under(const struct served *served, const char *fault)
     return types & (1u << NGHTTP2_HEADERS | 1u << NGHTTP2_RST_STREAM | 1u << NGHTTP2_GOAWAY);
 }
 
-UNIT_TEST_WITH(transport_faults_carry_no_status, start_server, clean_up)
+static void transport_faults_carry_no_status(void **state)
 {
     assert_int_equal(frames_under(*state, "reset_not_applied"), 1u << NGHTTP2_RST_STREAM);
     assert_int_equal(frames_under(*state, "goaway"),
@@ -448,7 +446,7 @@ UNIT_TEST_WITH(transport_faults_carry_no_status, start_server, clean_up)
     assert_still_serves(*state, "faults 3");
 }
 
-UNIT_TEST_WITH(the_command_keeps_its_port_its_children_and_time_to_clean_up, start_server, clean_up)
+static void the_command_keeps_its_port_its_children_and_time_to_clean_up(void **state)
 {
     struct workshop *workshop = ((struct served *)*state)->workshop;
     workshop_must(workshop,
@@ -467,3 +465,15 @@ UNIT_TEST_WITH(the_command_keeps_its_port_its_children_and_time_to_clean_up, sta
     workshop_says(workshop, "cleaned up");
     workshop_says(workshop, "why: interrupted");
 }
+
+#define SERVED(test) cmocka_unit_test_setup_teardown(test, start_server, clean_up)
+TEST_MAIN(server,
+          SERVED(bad_messages_get_a_status),
+          SERVED(an_upload_that_never_ends_is_cut_off),
+          SERVED(stalled_and_vanished_clients_are_dropped_but_idle_ones_are_not),
+          SERVED(a_foreign_host_is_refused_on_loopback),
+          SERVED(transport_faults_carry_no_status),
+          SERVED(the_command_keeps_its_port_its_children_and_time_to_clean_up),
+          SERVED(a_connection_that_http2_ends_is_reported),
+          SERVED(idle_connections_do_not_lock_others_out),
+          SERVED(a_killed_server_has_recorded_all_that_it_acknowledged))

@@ -31,9 +31,10 @@ static void ask(struct answers *answers, uint64_t first, uint64_t known, uint64_
 
 /* Goal: a search goes on where it was, however often it is started. Method: answers that come in
  * rows of different lengths, asked for from the beginning after each few. */
-UNIT_TEST(known_answers_come_again_in_order)
+static void known_answers_come_again_in_order(void **state)
 {
     struct answers answers = {0};
+    (void)state;
     for (uint64_t known = 0; known < COUNT; known += 37) {
         answers_rewind(&answers);
         ask(&answers, 0, known, known + 37);
@@ -44,10 +45,11 @@ UNIT_TEST(known_answers_come_again_in_order)
 
 /* Goal: what is read from a file is what was written. Method: the lengths of one, appended to another
  * one by one. */
-UNIT_TEST(lengths_say_all)
+static void lengths_say_all(void **state)
 {
     struct answers answers = {0};
     struct answers copy = {0};
+    (void)state;
     ask(&answers, 0, 0, COUNT);
     for (size_t i = 0; i < answers.length_count; i++) {
         answers_append(&copy, i % 2 == 1, answers.lengths[i]);
@@ -60,10 +62,11 @@ UNIT_TEST(lengths_say_all)
 }
 
 /* Goal: answers to other questions are not taken for good. Method: one question of many is another. */
-UNIT_TEST(another_question_shows_at_the_last_answer)
+static void another_question_shows_at_the_last_answer(void **state)
 {
     struct answers answers = {0};
     bool answer = false;
+    (void)state;
     ask(&answers, 0, 0, 100);
     answers_rewind(&answers);
     for (uint64_t i = 0; i < 100; i++) {
@@ -73,3 +76,8 @@ UNIT_TEST(another_question_shows_at_the_last_answer)
     assert_true(answers_are_foreign(&answers));
     answers_free(&answers);
 }
+
+TEST_MAIN(answers,
+          TEST(known_answers_come_again_in_order),
+          TEST(lengths_say_all),
+          TEST(another_question_shows_at_the_last_answer))

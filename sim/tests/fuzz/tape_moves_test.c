@@ -106,8 +106,9 @@ typedef bool move_function(struct tape_moves *moves);
 
 /* Goal: what comes onto a tape was offered there, and the number of entries is what the move says.
  * Method: many numbers. */
-UNIT_TEST(moves_put_on_a_tape_what_was_offered)
+static void moves_put_on_a_tape_what_was_offered(void **state)
 {
+    (void)state;
     static const struct {
         move_function *move;
         uint32_t count;
@@ -140,8 +141,9 @@ UNIT_TEST(moves_put_on_a_tape_what_was_offered)
 
 /* Goal: what happens once goes on happening. Method: a tape of one entry, extended by any number of draws; all
  * of them are of its site and lane and follow it, and none is left out. */
-UNIT_TEST(an_entry_is_extended_to_the_draws_that_follow)
+static void an_entry_is_extended_to_the_draws_that_follow(void **state)
 {
+    (void)state;
     uint32_t longest = 0;
     for (uint64_t random = 0; random < ROUNDS; random++) {
         struct work work;
@@ -161,8 +163,9 @@ UNIT_TEST(an_entry_is_extended_to_the_draws_that_follow)
 }
 
 /* Goal: a swap of two ready events is a draw of the scheduler's. */
-UNIT_TEST(a_swap_is_a_draw_of_the_scheduler)
+static void a_swap_is_a_draw_of_the_scheduler(void **state)
 {
+    (void)state;
     struct work work;
     start(&work, 1);
     assert_true(tape_moves_swap(&work.moves));
@@ -171,8 +174,9 @@ UNIT_TEST(a_swap_is_a_draw_of_the_scheduler)
 }
 
 /* Goal: where there is a crash, the crash is what moves, to where it was offered. */
-UNIT_TEST(a_crash_moves_to_another_point)
+static void a_crash_moves_to_another_point(void **state)
 {
+    (void)state;
     for (uint64_t random = 0; random < ROUNDS; random++) {
         struct work work;
         start(&work, random);
@@ -184,8 +188,9 @@ UNIT_TEST(a_crash_moves_to_another_point)
 }
 
 /* Goal: what one request drew can go as a whole, and each entry alone. */
-UNIT_TEST(a_span_goes_as_a_whole)
+static void a_span_goes_as_a_whole(void **state)
 {
+    (void)state;
     uint32_t by_count[ENTRY_MAX] = {0};
     for (uint64_t random = 0; random < ROUNDS; random++) {
         struct work work;
@@ -203,8 +208,9 @@ UNIT_TEST(a_span_goes_as_a_whole)
 }
 
 /* Goal: what no draw met goes, and nothing else. */
-UNIT_TEST(what_no_draw_met_is_pruned)
+static void what_no_draw_met_is_pruned(void **state)
 {
+    (void)state;
     struct work work;
     start(&work, 1);
     assert_false(tape_moves_prune(&work.moves));
@@ -215,8 +221,9 @@ UNIT_TEST(what_no_draw_met_is_pruned)
 }
 
 /* Goal: of an empty tape and nothing offered nothing comes, and no move goes astray. */
-UNIT_TEST(nothing_comes_of_nothing)
+static void nothing_comes_of_nothing(void **state)
 {
+    (void)state;
     static move_function *const all[] = {
         tape_moves_insert,
         tape_moves_delete,
@@ -247,8 +254,9 @@ UNIT_TEST(nothing_comes_of_nothing)
 }
 
 /* Goal: any moves, one after the other, leave a tape sound and within its capacity. */
-UNIT_TEST(moves_in_a_row_leave_a_tape_sound)
+static void moves_in_a_row_leave_a_tape_sound(void **state)
 {
+    (void)state;
     struct work work;
     start(&work, 11);
     for (uint32_t i = 0; i < 20 * ROUNDS; i++) {
@@ -258,8 +266,9 @@ UNIT_TEST(moves_in_a_row_leave_a_tape_sound)
 }
 
 /* Goal: a splice takes of both, no draw twice, and of the first tape what it names first. */
-UNIT_TEST(a_splice_is_of_both)
+static void a_splice_is_of_both(void **state)
 {
+    (void)state;
     struct tape_entry others[] = {
         {.key = 0x1000, .lane = WRITER, .ordinal = 0, .bound = 4, .value = 1},
         {.key = 0x1000, .lane = WRITER, .ordinal = 2, .bound = 4, .value = 1},
@@ -285,3 +294,14 @@ UNIT_TEST(a_splice_is_of_both)
     }
     assert_true(of_both > ROUNDS / 10);
 }
+
+TEST_MAIN(tape_moves,
+          TEST(moves_put_on_a_tape_what_was_offered),
+          TEST(an_entry_is_extended_to_the_draws_that_follow),
+          TEST(a_swap_is_a_draw_of_the_scheduler),
+          TEST(a_crash_moves_to_another_point),
+          TEST(a_span_goes_as_a_whole),
+          TEST(what_no_draw_met_is_pruned),
+          TEST(nothing_comes_of_nothing),
+          TEST(moves_in_a_row_leave_a_tape_sound),
+          TEST(a_splice_is_of_both))

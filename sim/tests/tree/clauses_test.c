@@ -13,13 +13,13 @@
 
 #define FOLDER_MAX 64
 
-/* The ids that the tests of a source list, each between spaces. */
+/* The ids that the TEST_MAIN of a source lists, each between spaces. */
 static const char *listed_in(struct text_pool *texts, const char *source)
 {
-    static const char opening[] = "\nTEST_CLAUSES(\"";
+    static const char opening[] = "TEST_CLAUSES(\"";
     const char *ids = " ";
-    const char *at = source;
-    while ((at = strstr(at, opening)) != NULL) {
+    const char *at = strstr(source, "\nTEST_MAIN(");
+    while (at != NULL && (at = strstr(at, opening)) != NULL) {
         at += strlen(opening);
         ids = text_format(texts, "%s%.*s ", ids, (int)strcspn(at, "\""), at);
     }
@@ -56,11 +56,12 @@ static const char *listed_in_tree(struct text_pool *texts)
     return ids;
 }
 
-UNIT_TEST(every_modelled_clause_has_a_test)
+static void every_modelled_clause_has_a_test(void **state)
 {
     struct text_pool texts = {0};
     const char *listed = listed_in_tree(&texts);
     uint32_t missing = 0;
+    (void)state;
     for (size_t i = 0; i < catalogue_model_count; i++) {
         const struct model_type *type = catalogue_models[i];
         for (size_t k = 0; k < type->clause_count; k++) {
@@ -82,8 +83,9 @@ static void applies_one_clause(void **state)
     CLAUSE_APPLIES("ZZ-10 ZZ-2");
 }
 
-UNIT_TEST(a_test_that_misses_its_clause_is_found)
+static void a_test_that_misses_its_clause_is_found(void **state)
 {
+    (void)state;
     assert_int_equal(clause_test_missed(&(struct clause_test){"ZZ-2", applies_one_clause}).size, 0);
     assert_bytes_equal(clause_test_missed(&(struct clause_test){"ZZ-2 ZZ-1", applies_one_clause}),
                        BYTES_LITERAL("ZZ-1"));
@@ -123,11 +125,17 @@ static void check_menu(const struct fate_menu *menu)
     }
 }
 
-TEST_CLAUSES("X-01 X-03 X-04 X-05 X-16", call_fates_keep_the_meaning_of_status_codes)
+static void call_fates_keep_the_meaning_of_status_codes(void **state)
 {
+    (void)state;
     for (size_t i = 0; i < catalogue_model_count; i++) {
         for (size_t k = 0; k < catalogue_models[i]->fate_count; k++) {
             check_menu(&catalogue_models[i]->fates[k]);
         }
     }
 }
+
+TEST_MAIN(clauses,
+          TEST(every_modelled_clause_has_a_test),
+          TEST(a_test_that_misses_its_clause_is_found),
+          TEST_CLAUSES("X-01 X-03 X-04 X-05 X-16", call_fates_keep_the_meaning_of_status_codes))

@@ -6,7 +6,7 @@
 #include "sim/os/workshop_testkit.h"
 #include "sinks/base/test.h"
 
-TEST_IN_WORKSHOP(the_manual_says_what_the_help_says)
+static void the_manual_says_what_the_help_says(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$ROOT/tools/man\" \"$SINKPROOF\" >page", 0);
@@ -18,7 +18,7 @@ TEST_IN_WORKSHOP(the_manual_says_what_the_help_says)
     }
 }
 
-TEST_IN_WORKSHOP(the_reference_says_what_the_binary_lists)
+static void the_reference_says_what_the_binary_lists(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "cd \"$ROOT\" && tools/docs/reference \"$SINKPROOF\" --check", 0);
@@ -29,3 +29,7 @@ TEST_IN_WORKSHOP(the_reference_says_what_the_binary_lists)
                   1);
     workshop_says(workshop, "+| `tombstone_ttl` | 1 h to 9 d |");
 }
+
+TEST_MAIN(docs,
+          WORKSHOP_TEST(the_manual_says_what_the_help_says),
+          WORKSHOP_TEST(the_reference_says_what_the_binary_lists))

@@ -416,8 +416,9 @@ static void walk_folder(struct walk *walk, const char *folder)
     }
 }
 
-UNIT_TEST(the_judge_names_no_service)
+static void the_judge_names_no_service(void **state)
 {
+    (void)state;
     static const char path[] = "sim/judge/learned/totals.c";
     assert_non_null(service_violation(path, "if (holding->form == &stored_kafka) {"));
     assert_non_null(service_violation(path, "#include \"models/bigquery/bigquery.h\""));
@@ -425,7 +426,7 @@ UNIT_TEST(the_judge_names_no_service)
 }
 
 /* Goal: what the rule forbids is caught. Method: plant one violation of each kind in a string. */
-UNIT_TEST(a_planted_violation_is_caught)
+static void a_planted_violation_is_caught(void **state)
 {
     static const struct {
         const char *path;
@@ -476,6 +477,7 @@ UNIT_TEST(a_planted_violation_is_caught)
         {"sim/core/clock.c", "#include CLOCK_HEADER"},
     };
 
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(planted); i++) {
         if (include_violation(planted[i].path, planted[i].line) == NULL) {
             fail_msg("not caught: %s: %s", planted[i].path, planted[i].line);
@@ -484,7 +486,7 @@ UNIT_TEST(a_planted_violation_is_caught)
 }
 
 /* Goal: what the rule allows is let through. Method: the other side of each boundary. */
-UNIT_TEST(an_allowed_include_passes)
+static void an_allowed_include_passes(void **state)
 {
     static const struct {
         const char *path;
@@ -513,6 +515,7 @@ UNIT_TEST(an_allowed_include_passes)
         {"sim/core/world.c", "/* Nothing here may include \"models/model.h\". */"},
     };
 
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(allowed); i++) {
         const char *violation = include_violation(allowed[i].path, allowed[i].line);
         if (violation != NULL) {
@@ -522,8 +525,9 @@ UNIT_TEST(an_allowed_include_passes)
 }
 
 /* Goal: two headers never share a guard. Method: both sides of the rule that derives it. */
-UNIT_TEST(a_guard_is_the_path_in_capitals)
+static void a_guard_is_the_path_in_capitals(void **state)
 {
+    (void)state;
     assert_true(opens_guard("sim/core/engine/task.h", "#ifndef SIM_CORE_ENGINE_TASK_H\n"));
     assert_true(opens_guard("sinks/sink.h", "#ifndef SINKS_SINK_H\r\n"));
     assert_false(opens_guard("sim/core/engine/task.h", "#ifndef SIM_TASK_H\n"));
@@ -532,11 +536,12 @@ UNIT_TEST(a_guard_is_the_path_in_capitals)
 }
 
 /* Goal: the tree keeps the rules. Method: every line of every source file. */
-UNIT_TEST(the_tree_keeps_the_rules)
+static void the_tree_keeps_the_rules(void **state)
 {
     static const char *const folders[] = {"sinks", "sim", "models", "reports", "scenarios"};
     struct walk *walk = calloc(1, sizeof(*walk));
 
+    (void)state;
     assert_non_null(walk);
     for (size_t i = 0; i < ARRAY_COUNT(folders); i++) {
         walk_folder(walk, folders[i]);
@@ -547,3 +552,10 @@ UNIT_TEST(the_tree_keeps_the_rules)
     assert_int_not_equal(files, 0);
     assert_int_equal(violations, 0);
 }
+
+TEST_MAIN(fences,
+          TEST(a_planted_violation_is_caught),
+          TEST(the_judge_names_no_service),
+          TEST(an_allowed_include_passes),
+          TEST(a_guard_is_the_path_in_capitals),
+          TEST(the_tree_keeps_the_rules))

@@ -19,7 +19,7 @@ static struct workshop *install(void **state)
 }
 
 /* The planted bug drops a record when its third attempt fails, which no fault-free run shows. */
-UNIT_TEST(make_fuzz_finds_a_planted_bug_and_shrinks_it)
+static void make_fuzz_finds_a_planted_bug_and_shrinks_it(void **state)
 {
     struct workshop *workshop = install(state);
     workshop_must(
@@ -47,7 +47,7 @@ UNIT_TEST(make_fuzz_finds_a_planted_bug_and_shrinks_it)
     assert_int_equal(workshop_close(state), 0);
 }
 
-UNIT_TEST(pkg_config_links_a_plugin_that_needs_libsodium)
+static void pkg_config_links_a_plugin_that_needs_libsodium(void **state)
 {
     struct workshop *workshop = install(state);
     workshop_must(workshop,
@@ -60,7 +60,7 @@ UNIT_TEST(pkg_config_links_a_plugin_that_needs_libsodium)
 }
 
 /* The sink forgets its rows, which only a run under the installed shim and wheel can show. */
-UNIT_TEST(a_python_sink_runs_from_the_installed_files)
+static void a_python_sink_runs_from_the_installed_files(void **state)
 {
     struct workshop *workshop = install(state);
     workshop_write(
@@ -84,7 +84,7 @@ UNIT_TEST(a_python_sink_runs_from_the_installed_files)
     assert_int_equal(workshop_close(state), 0);
 }
 
-UNIT_TEST(bash_completes_commands_flags_and_names)
+static void bash_completes_commands_flags_and_names(void **state)
 {
     static const char *const cases[][2] = {
         {"mat", "matrix\n"},
@@ -108,3 +108,9 @@ UNIT_TEST(bash_completes_commands_flags_and_names)
     }
     assert_int_equal(workshop_close(state), 0);
 }
+
+TEST_MAIN(installation,
+          TEST(make_fuzz_finds_a_planted_bug_and_shrinks_it),
+          TEST(pkg_config_links_a_plugin_that_needs_libsodium),
+          TEST(a_python_sink_runs_from_the_installed_files),
+          TEST(bash_completes_commands_flags_and_names))

@@ -77,7 +77,7 @@ static void run(struct bench *bench, size_t soft_cap, uint64_t seed, uint64_t al
 
 /* Goal: a sink that gets no memory fails its job, and what restarts it loses nothing. Method: each
  * allocation of each run fails once; the run must show it, and end as if a task had failed. */
-UNIT_TEST_WITH(each_allocation_of_a_sink_may_fail, set_up, tear_down)
+static void each_allocation_of_a_sink_may_fail(void **state)
 {
     struct bench *bench = *state;
     for (size_t i = 0; i < SCENARIO_COUNT; i++) {
@@ -121,7 +121,7 @@ static bool is_enough(struct bench *bench, size_t cap, uint64_t seed, uint64_t d
 
 /* Goal: from hardly any memory to enough, a run that lacks memory says so, and one that has enough is
  * the same run whatever it may have beyond. */
-UNIT_TEST_WITH(an_arena_of_any_size_gives_a_verdict, set_up, tear_down)
+static void an_arena_of_any_size_gives_a_verdict(void **state)
 {
     struct bench *bench = *state;
     for (size_t i = 0; i < SCENARIO_COUNT; i++) {
@@ -144,3 +144,9 @@ UNIT_TEST_WITH(an_arena_of_any_size_gives_a_verdict, set_up, tear_down)
         close_bench(bench);
     }
 }
+
+#define RUN_TEST(function) cmocka_unit_test_setup_teardown(function, set_up, tear_down)
+
+TEST_MAIN(limits,
+          RUN_TEST(each_allocation_of_a_sink_may_fail),
+          RUN_TEST(an_arena_of_any_size_gives_a_verdict))

@@ -43,7 +43,7 @@ static unsigned run_page(struct workshop *workshop, const char *name)
     return script.commands;
 }
 
-TEST_IN_WORKSHOP(the_installed_manual_has_no_dead_link)
+static void the_installed_manual_has_no_dead_link(void **state)
 {
     struct workshop *workshop = install(state);
     workshop_must(workshop, "\"$ROOT/tools/docs/links\" prefix/share/sinkproof", 0);
@@ -59,7 +59,7 @@ TEST_IN_WORKSHOP(the_installed_manual_has_no_dead_link)
     workshop_says(workshop, " 3 dead links");
 }
 
-TEST_IN_WORKSHOP(the_manual_is_short)
+static void the_manual_is_short(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$ROOT/tools/docs/length\" \"$ROOT\"", 0);
@@ -71,7 +71,7 @@ TEST_IN_WORKSHOP(the_manual_is_short)
     workshop_says(workshop, "README.md: 751 words, over 750\nthe users' pages: 30,001 words, over");
 }
 
-TEST_IN_WORKSHOP(sources_cite_only_pages_that_exist)
+static void sources_cite_only_pages_that_exist(void **state)
 {
     workshop_must(
         *state,
@@ -82,7 +82,7 @@ TEST_IN_WORKSHOP(sources_cite_only_pages_that_exist)
 }
 
 /* The others need packages or clang. `make readme` runs them all, from the wheel. */
-TEST_IN_WORKSHOP(the_commands_of_the_readme_work)
+static void the_commands_of_the_readme_work(void **state)
 {
     struct workshop *workshop = install(state);
     workshop_must(workshop, "sed -n '/^..Print the/,/^..Fuzz/p' \"$ROOT/README.md\" >part.md", 0);
@@ -90,7 +90,7 @@ TEST_IN_WORKSHOP(the_commands_of_the_readme_work)
 }
 
 /* The page that has a test of its own is left out. */
-TEST_IN_WORKSHOP(the_commands_of_every_page_work)
+static void the_commands_of_every_page_work(void **state)
 {
     struct workshop *workshop = install(state);
     workshop_must(
@@ -140,10 +140,18 @@ static void run_the_workflow(struct workshop *workshop)
     workshop_must(workshop, "grep '^## sinkproof: 1 of 1' work/summary.md", 0);
 }
 
-TEST_IN_WORKSHOP(the_page_of_scenarios_works_with_its_workflow_and_script)
+static void the_page_of_scenarios_works_with_its_workflow_and_script(void **state)
 {
     struct workshop *workshop = install(state);
     assert_true(run_page(workshop, "docs/advanced/scenarios.md") >= 21);
     run_the_workflow(workshop);
     bisect_as_the_page_does(workshop);
 }
+
+TEST_MAIN(manual,
+          WORKSHOP_TEST(the_installed_manual_has_no_dead_link),
+          WORKSHOP_TEST(the_manual_is_short),
+          WORKSHOP_TEST(sources_cite_only_pages_that_exist),
+          WORKSHOP_TEST(the_commands_of_the_readme_work),
+          WORKSHOP_TEST(the_commands_of_every_page_work),
+          WORKSHOP_TEST(the_page_of_scenarios_works_with_its_workflow_and_script))

@@ -112,8 +112,9 @@ static size_t planted_rows(struct museum *museum)
 
 /* Goal: neither of them rots. Method: each patch that names a case has its row, for the first scenario
  * that it is tried in, and there are no other rows. */
-UNIT_TEST(the_page_lists_the_patches)
+static void the_page_lists_the_patches(void **state)
 {
+    (void)state;
     struct museum museum;
     size_t pairs = 0;
     museum_open(&museum);
@@ -135,8 +136,9 @@ UNIT_TEST(the_page_lists_the_patches)
 }
 
 /* Goal: what a scenario shows has a tape of some length, what a unit test shows has none. */
-UNIT_TEST(each_row_ends_with_a_count_of_choices)
+static void each_row_ends_with_a_count_of_choices(void **state)
 {
+    (void)state;
     struct museum museum;
     museum_open(&museum);
     const char *at = museum.page;
@@ -175,8 +177,9 @@ static void check_primitives(struct museum *museum, const char *row)
 }
 
 /* Goal: what is said to be missing is not there, and it is said why. */
-UNIT_TEST(what_is_missing_names_its_primitives)
+static void what_is_missing_names_its_primitives(void **state)
 {
+    (void)state;
     struct museum museum;
     size_t missing = 0;
     museum_open(&museum);
@@ -195,8 +198,9 @@ UNIT_TEST(what_is_missing_names_its_primitives)
 }
 
 /* Goal: the page's own count is right. */
-UNIT_TEST(the_page_counts_its_cases)
+static void the_page_counts_its_cases(void **state)
 {
+    (void)state;
     struct museum museum;
     size_t cases = 0;
     size_t missing = 0;
@@ -222,3 +226,9 @@ UNIT_TEST(the_page_counts_its_cases)
     }
     museum_close(&museum);
 }
+
+TEST_MAIN(museum,
+          TEST(the_page_lists_the_patches),
+          TEST(each_row_ends_with_a_count_of_choices),
+          TEST(what_is_missing_names_its_primitives),
+          TEST(the_page_counts_its_cases))

@@ -11,10 +11,15 @@
     "grep -rE --include='*.[ch]' --include='*.def' --exclude='*_test.c' --exclude=seeds_0_2.c "    \
     "'[A-Za-z]_0_[0-9]' \"$@\" | grep -v seeds_0_2"
 
-TEST_IN_WORKSHOP(no_switch_imitates_an_earlier_release)
+static void no_switch_imitates_an_earlier_release(void **state)
 {
     workshop_write(*state, "model.c", "if (is_as_in_0_8)\n");
     workshop_must(*state, "set -- .; " FIND_SWITCHES, 0);
     workshop_must(
         *state, "cd \"$ROOT\" && set -- sinks sim models reports scenarios && " FIND_SWITCHES, 1);
 }
+
+TEST_MAIN(old_releases,
+          cmocka_unit_test_setup_teardown(no_switch_imitates_an_earlier_release,
+                                          workshop_open,
+                                          workshop_close))

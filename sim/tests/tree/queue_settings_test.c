@@ -47,8 +47,9 @@ static uint64_t seconds_of_run(const char *options)
     return seconds;
 }
 
-UNIT_TEST(a_rate_below_one_slows_only_its_queue)
+static void a_rate_below_one_slows_only_its_queue(void **state)
 {
+    (void)state;
     assert_int_equal(seconds_of_run("\"dispatch_rate\": 0.5"), 20);
     assert_int_equal(seconds_of_run("\"dispatch_rate\": 0.0001"), 100000);
     assert_int_equal(
@@ -57,8 +58,9 @@ UNIT_TEST(a_rate_below_one_slows_only_its_queue)
         seconds_of_run("\"queue_settings\": {\"" IDLE "\": {\"dispatch_rate\": 0.25}}"), 3, 4);
 }
 
-UNIT_TEST(a_wrong_setting_is_named)
+static void a_wrong_setting_is_named(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"\"dispatch_rate\": 1e-9", "dispatch_rate: allowed: a number"},
         {"\"dispatch_rate\": -1", "dispatch_rate: allowed: a number"},
@@ -73,3 +75,7 @@ UNIT_TEST(a_wrong_setting_is_named)
         assert_non_null(strstr(fault.message, cases[i][1]));
     }
 }
+
+TEST_MAIN(queue_settings,
+          TEST(a_rate_below_one_slows_only_its_queue),
+          TEST(a_wrong_setting_is_named))

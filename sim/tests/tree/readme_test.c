@@ -43,7 +43,7 @@ static void remove_folder(const char *folder)
 
 /* Goal: a command that ends with another status fails the test, and a block that is marked is not
  * run. Method: a text of both, through the same steps. */
-UNIT_TEST(a_wrong_status_is_seen_and_a_marked_block_is_not_run)
+static void a_wrong_status_is_seen_and_a_marked_block_is_not_run(void **state)
 {
     static const struct {
         const char *text;
@@ -61,6 +61,7 @@ UNIT_TEST(a_wrong_status_is_seen_and_a_marked_block_is_not_run)
     };
     char folder[PATH_BYTES];
     char path[PATH_BYTES + 64];
+    (void)state;
     make_folder(folder);
     (void)snprintf(path, sizeof path, "%s/script.sh", folder);
     for (size_t i = 0; i < ARRAY_COUNT(texts); i++) {
@@ -79,7 +80,7 @@ UNIT_TEST(a_wrong_status_is_seen_and_a_marked_block_is_not_run)
 }
 
 /* Goal: a step of a workflow ends at its first command that fails, and one without a mark is run. */
-UNIT_TEST(a_failing_step_of_a_workflow_is_seen)
+static void a_failing_step_of_a_workflow_is_seen(void **state)
 {
     static const struct {
         const char *text;
@@ -96,6 +97,7 @@ UNIT_TEST(a_failing_step_of_a_workflow_is_seen)
     };
     char folder[PATH_BYTES];
     char path[PATH_BYTES + 64];
+    (void)state;
     make_folder(folder);
     (void)snprintf(path, sizeof path, "%s/script.sh", folder);
     for (size_t i = 0; i < ARRAY_COUNT(texts); i++) {
@@ -113,3 +115,7 @@ UNIT_TEST(a_failing_step_of_a_workflow_is_seen)
     }
     remove_folder(folder);
 }
+
+TEST_MAIN(readme,
+          TEST(a_wrong_status_is_seen_and_a_marked_block_is_not_run),
+          TEST(a_failing_step_of_a_workflow_is_seen))

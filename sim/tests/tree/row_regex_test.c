@@ -23,8 +23,9 @@ static enum port_code match(const char *pattern, struct bytes text)
     return code;
 }
 
-UNIT_TEST(escapes_and_errors_follow_re2)
+static void escapes_and_errors_follow_re2(void **state)
 {
+    (void)state;
     assert_int_equal(match("a\\.b\\x00\\\xff", BYTES_LITERAL("a.b\0\xff")), PORT_OK);
     assert_int_equal(match("\\C\\d\\W[\\w-]\\t(?:x)*?", BYTES_LITERAL("\n7 -\t")), PORT_OK);
     assert_int_equal(match("^a{,2}$", BYTES_LITERAL("a{,2}")), PORT_OK);
@@ -42,8 +43,9 @@ UNIT_TEST(escapes_and_errors_follow_re2)
     }
 }
 
-UNIT_TEST(random_patterns_match_as_in_posix)
+static void random_patterns_match_as_in_posix(void **state)
 {
+    (void)state;
     static const char *const tokens[] = {"a",
                                          "b",
                                          ".",
@@ -92,3 +94,7 @@ UNIT_TEST(random_patterns_match_as_in_posix)
     }
     assert_true(matched > 5000);
 }
+
+TEST_MAIN(bigtable_regex,
+          TEST(escapes_and_errors_follow_re2),
+          TEST(random_patterns_match_as_in_posix))

@@ -153,8 +153,9 @@ static void keep_smaller(struct scenario **kept, struct scenario *candidate)
     *kept = candidate;
 }
 
-UNIT_TEST(every_sink_keeps_the_contract_when_disturbed)
+static void every_sink_keeps_the_contract_when_disturbed(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     const char *const *names = NULL;
     size_t count = 0;
@@ -191,3 +192,5 @@ UNIT_TEST(every_sink_keeps_the_contract_when_disturbed)
     text_pool_fini(&texts);
     assert_int_equal(violations, 0);
 }
+
+TEST_MAIN(sink_contract, TEST(every_sink_keeps_the_contract_when_disturbed))

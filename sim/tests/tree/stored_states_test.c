@@ -24,8 +24,9 @@ static struct bytes read_state(const char *path, uint8_t data[STATE_SIZE_MAX])
     return (struct bytes){data, size};
 }
 
-UNIT_TEST(a_bigquery_stream_keeps_its_offsets)
+static void a_bigquery_stream_keeps_its_offsets(void **state)
 {
+    (void)state;
     uint8_t data[STATE_SIZE_MAX];
     struct bigquery_piece piece;
     struct bytes stored = read_state(STORED("0.1", "bigquery-writer"), data);
@@ -43,8 +44,9 @@ UNIT_TEST(a_bigquery_stream_keeps_its_offsets)
 }
 
 /* Under other names, a restored commit would not find the copy that it has already made. */
-UNIT_TEST(a_staged_file_keeps_the_names_of_its_release)
+static void a_staged_file_keeps_the_names_of_its_release(void **state)
 {
+    (void)state;
     const char *const paths[] = {STORED("0.1", "bigquery-file"), STORED("0.10", "bigquery-file")};
     for (size_t i = 0; i < ARRAY_COUNT(paths); i++) {
         uint8_t data[STATE_SIZE_MAX];
@@ -57,8 +59,9 @@ UNIT_TEST(a_staged_file_keeps_the_names_of_its_release)
     }
 }
 
-UNIT_TEST(a_staged_task_keeps_its_name_and_deadline)
+static void a_staged_task_keeps_its_name_and_deadline(void **state)
 {
+    (void)state;
     uint8_t data[STATE_SIZE_MAX];
     struct envelope envelope;
     const struct bytes stored = read_state(STORED("0.1", "cloudtasks-envelope"), data);
@@ -70,8 +73,9 @@ UNIT_TEST(a_staged_task_keeps_its_name_and_deadline)
     assert_int_equal(envelope.deadline_ms, 61000);
 }
 
-UNIT_TEST(a_transaction_keeps_its_unit)
+static void a_transaction_keeps_its_unit(void **state)
 {
+    (void)state;
     uint8_t data[STATE_SIZE_MAX];
     struct unit_frame frame;
     const struct bytes stored = read_state(STORED("0.1", "generic-unit"), data);
@@ -80,3 +84,9 @@ UNIT_TEST(a_transaction_keeps_its_unit)
     assert_int_equal(frame.sequence, 7);
     assert_int_equal(frame.rows, 41);
 }
+
+TEST_MAIN(stored_states,
+          TEST(a_bigquery_stream_keeps_its_offsets),
+          TEST(a_staged_file_keeps_the_names_of_its_release),
+          TEST(a_staged_task_keeps_its_name_and_deadline),
+          TEST(a_transaction_keeps_its_unit))

@@ -22,7 +22,7 @@ static const struct {
      "a clause or a shipped page"},
 };
 
-TEST_IN_WORKSHOP(no_banned_phrase_is_printed)
+static void no_banned_phrase_is_printed(void **state)
 {
     struct workshop *workshop = *state;
     workshop_must(workshop,
@@ -41,3 +41,8 @@ TEST_IN_WORKSHOP(no_banned_phrase_is_printed)
     }
     assert_int_equal(found, 0);
 }
+
+TEST_MAIN(wording,
+          cmocka_unit_test_setup_teardown(no_banned_phrase_is_printed,
+                                          workshop_open,
+                                          workshop_close))

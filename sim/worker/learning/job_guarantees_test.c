@@ -24,29 +24,39 @@ static void expect(struct flink_graph graph,
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_sink_without_commits_does_not_lower_the_guarantee_of_another)
+static void a_sink_without_commits_does_not_lower_the_guarantee_of_another(void **state)
 {
+    (void)state;
     expect((struct flink_graph){.sink_count = 2, .committing_count = 1}, timely, early, "timely");
 }
 
-UNIT_TEST(rows_that_merely_follow_a_checkpoint_are_not_exactly_once)
+static void rows_that_merely_follow_a_checkpoint_are_not_exactly_once(void **state)
 {
+    (void)state;
     expect((struct flink_graph){.sink_count = 1}, timely, early, "");
     expect((struct flink_graph){.sink_count = 2, .committing_count = 1}, timely, staged, "staged");
 }
 
-UNIT_TEST(a_write_from_an_operator_does_not_get_the_promise_of_the_sink)
+static void a_write_from_an_operator_does_not_get_the_promise_of_the_sink(void **state)
 {
+    (void)state;
     const struct flink_graph graph = {
         .sink_count = 1, .committing_count = 1, .exactly_once_count = 1};
     expect(graph, early, staged, "staged");
     expect(graph, timely, staged, "timely, staged");
 }
 
-UNIT_TEST(a_sink_may_keep_its_promise_without_waiting_for_checkpoints)
+static void a_sink_may_keep_its_promise_without_waiting_for_checkpoints(void **state)
 {
+    (void)state;
     expect((struct flink_graph){.sink_count = 2, .committing_count = 2, .exactly_once_count = 1},
            early,
            staged,
            "early, staged");
 }
+
+TEST_MAIN(job_guarantees,
+          TEST(a_sink_without_commits_does_not_lower_the_guarantee_of_another),
+          TEST(rows_that_merely_follow_a_checkpoint_are_not_exactly_once),
+          TEST(a_write_from_an_operator_does_not_get_the_promise_of_the_sink),
+          TEST(a_sink_may_keep_its_promise_without_waiting_for_checkpoints))

@@ -6,8 +6,9 @@
 
 #include "sinks/base/test.h"
 
-UNIT_TEST(each_runtime_names_what_is_missing)
+static void each_runtime_names_what_is_missing(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"ModuleNotFoundError: No module named 'google'\n",
          "the Python module google is not installed"},
@@ -37,3 +38,5 @@ UNIT_TEST(each_runtime_names_what_is_missing)
     }
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(trial_cause, TEST(each_runtime_names_what_is_missing))

@@ -34,8 +34,9 @@ ask(struct client *client, const char *method, const char *path, const char *bod
     return text_copy(&client->pool, response.body);
 }
 
-UNIT_TEST(a_registered_schema_comes_back_by_id_and_by_version)
+static void a_registered_schema_comes_back_by_id_and_by_version(void **state)
 {
+    (void)state;
     struct client client = {0};
     (void)ask(&client, "POST", "/subjects/a%2Fb/versions", FIRST);
     (void)ask(&client, "POST", "/subjects/a%2Fb/versions?normalize=false", SECOND);
@@ -52,8 +53,9 @@ UNIT_TEST(a_registered_schema_comes_back_by_id_and_by_version)
     text_pool_fini(&client.pool);
 }
 
-UNIT_TEST(an_id_follows_from_the_schema_alone)
+static void an_id_follows_from_the_schema_alone(void **state)
 {
+    (void)state;
     struct client one = {0};
     struct client other = {0};
     const char *first = ask(&one, "POST", "/subjects/a/versions", FIRST);
@@ -65,8 +67,9 @@ UNIT_TEST(an_id_follows_from_the_schema_alone)
     text_pool_fini(&other.pool);
 }
 
-UNIT_TEST(the_schema_of_the_messages_keeps_its_id)
+static void the_schema_of_the_messages_keeps_its_id(void **state)
 {
+    (void)state;
     struct client client = {0};
     schema_registry_add(
         &client.registry,
@@ -78,8 +81,9 @@ UNIT_TEST(the_schema_of_the_messages_keeps_its_id)
     text_pool_fini(&client.pool);
 }
 
-UNIT_TEST(what_is_missing_has_the_error_code_of_the_api)
+static void what_is_missing_has_the_error_code_of_the_api(void **state)
 {
+    (void)state;
     static const char *const cases[][4] = {
         {"GET", "/subjects/b/versions/latest", "", "40401"},
         {"GET", "/subjects/a/versions/2", "", "40402"},
@@ -111,8 +115,9 @@ static const char *with_quotes(struct client *client, const char *text)
     return copy;
 }
 
-UNIT_TEST(a_declared_subject_refuses_what_it_lacks_or_cannot_resolve)
+static void a_declared_subject_refuses_what_it_lacks_or_cannot_resolve(void **state)
 {
+    (void)state;
     static const struct {
         const char *schema;
         const char *compatibility;
@@ -153,8 +158,9 @@ UNIT_TEST(a_declared_subject_refuses_what_it_lacks_or_cannot_resolve)
     }
 }
 
-UNIT_TEST(any_request_gets_json)
+static void any_request_gets_json(void **state)
 {
+    (void)state;
     static const char *const words[] = {
         "subjects", "schemas", "ids", "versions", "latest", "1", "-1", "%ff", "%00", "", "?", "a"};
     static const char *const bodies[] = {FIRST, "{\"schema\":7}", "\xff", "{\"schema\":\"1\"}"};
@@ -172,3 +178,11 @@ UNIT_TEST(any_request_gets_json)
     }
     text_pool_fini(&client.pool);
 }
+
+TEST_MAIN(schema_registry,
+          TEST(a_registered_schema_comes_back_by_id_and_by_version),
+          TEST(an_id_follows_from_the_schema_alone),
+          TEST(the_schema_of_the_messages_keeps_its_id),
+          TEST(what_is_missing_has_the_error_code_of_the_api),
+          TEST(a_declared_subject_refuses_what_it_lacks_or_cannot_resolve),
+          TEST(any_request_gets_json))

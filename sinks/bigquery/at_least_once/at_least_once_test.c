@@ -135,8 +135,9 @@ static void begin_without_retries(struct host *host, uint64_t append_bytes)
 
 /* --- intervals --------------------------------------------------------------------------------- */
 
-UNIT_TEST(rows_go_to_the_default_stream_and_a_barrier_waits_for_them)
+static void rows_go_to_the_default_stream_and_a_barrier_waits_for_them(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     host_record(&host, 1, "k", "one");
@@ -152,8 +153,9 @@ UNIT_TEST(rows_go_to_the_default_stream_and_a_barrier_waits_for_them)
     host_fini(&host);
 }
 
-UNIT_TEST(each_table_has_a_connection_of_its_own)
+static void each_table_has_a_connection_of_its_own(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     user.job.destination_fixed = false;
@@ -172,8 +174,9 @@ UNIT_TEST(each_table_has_a_connection_of_its_own)
     host_fini(&host);
 }
 
-UNIT_TEST(what_is_no_row_is_skipped_or_goes_to_the_policy)
+static void what_is_no_row_is_skipped_or_goes_to_the_policy(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_ROW_BYTES, 5);
@@ -198,8 +201,9 @@ UNIT_TEST(what_is_no_row_is_skipped_or_goes_to_the_policy)
 
 /* Goal: 2.3. Method: a record that waits for company does not count yet, one that is sent again counts once,
  * one that fails counts where it fails. */
-UNIT_TEST(a_record_is_counted_once)
+static void a_record_is_counted_once(void **state)
 {
+    (void)state;
     struct host host;
     begin_without_retries(&host, 100);
     host_record(&host, 1, "k", "one");
@@ -215,8 +219,9 @@ UNIT_TEST(a_record_is_counted_once)
     host_fini(&host);
 }
 
-UNIT_TEST(a_resolver_without_an_answer_fails)
+static void a_resolver_without_an_answer_fails(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     user.job.destination_fixed = false;
@@ -229,10 +234,11 @@ UNIT_TEST(a_resolver_without_an_answer_fails)
 
 /* Goal: limits of requests and of bytes. Method: the record that reaches either holds the others back until
  * an append has its answer. */
-UNIT_TEST(a_writer_with_too_much_under_way_takes_no_more)
+static void a_writer_with_too_much_under_way_takes_no_more(void **state)
 {
     static const uint32_t limits[] = {BIGQUERY_OPTION_MAX_IN_FLIGHT_APPENDS,
                                       BIGQUERY_EAGER_OPTION_MAX_IN_FLIGHT_BYTES};
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(limits); i++) {
         struct host host;
         prepare();
@@ -250,8 +256,9 @@ UNIT_TEST(a_writer_with_too_much_under_way_takes_no_more)
     }
 }
 
-UNIT_TEST(an_idle_table_is_forgotten_when_nothing_waits)
+static void an_idle_table_is_forgotten_when_nothing_waits(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -276,8 +283,9 @@ UNIT_TEST(an_idle_table_is_forgotten_when_nothing_waits)
 
 /* Goal: an interval flushes without a barrier, and the next one follows. Method: rows wait; the interval
  * passes twice, once with all answered and once in a barrier's time. */
-UNIT_TEST(an_interval_sends_what_waits_and_waits_for_it)
+static void an_interval_sends_what_waits_and_waits_for_it(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_EAGER_OPTION_FLUSH_INTERVAL, SECONDS(1));
@@ -337,7 +345,7 @@ static void begin_changes(struct host *host, enum bigquery_sequence sequence)
 #define SEQUENCE_2 "\x92\xe5\x08\x02"
 
 /* Goal: each row says what it is, and in which order, in capitals and without needless digits. */
-UNIT_TEST(a_row_says_how_it_changes_the_table)
+static void a_row_says_how_it_changes_the_table(void **state)
 {
     static const struct {
         enum sink_change kind;
@@ -348,6 +356,7 @@ UNIT_TEST(a_row_says_how_it_changes_the_table)
         {SINK_UPDATE_AFTER, 10, "row" UPSERT SEQUENCE_1 "A"},
         {SINK_DELETE, 255, "row" DELETE SEQUENCE_2 "FF"},
     };
+    (void)state;
     struct host host;
     begin_changes(&host, BIGQUERY_SEQUENCE_POSITION);
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -362,10 +371,11 @@ UNIT_TEST(a_row_says_how_it_changes_the_table)
 
 /* Goal: the fields are in the writer's schema and not among the table's columns. Method: what a connection
  * opens with, and what a table is made with. */
-UNIT_TEST(the_fields_of_changes_are_no_columns)
+static void the_fields_of_changes_are_no_columns(void **state)
 {
     static const uint32_t counts[] = {
         [BIGQUERY_SEQUENCE_POSITION] = 3, [BIGQUERY_SEQUENCE_NONE] = 2};
+    (void)state;
     for (uint32_t i = 0; i < ARRAY_COUNT(counts); i++) {
         struct host host;
         begin_changes(&host, (enum bigquery_sequence)i);
@@ -390,8 +400,9 @@ UNIT_TEST(the_fields_of_changes_are_no_columns)
 }
 
 /* Goal: what a row was is no change, and what the policy gets is what the serializer gave. */
-UNIT_TEST(what_is_no_change_goes_to_the_policy)
+static void what_is_no_change_goes_to_the_policy(void **state)
 {
+    (void)state;
     struct host host;
     begin_changes(&host, BIGQUERY_SEQUENCE_POSITION);
     change(&host, 1, SINK_UPDATE_BEFORE, 1);
@@ -409,8 +420,9 @@ UNIT_TEST(what_is_no_change_goes_to_the_policy)
 /* --- the client -------------------------------------------------------------------------------- */
 
 /* Goal: without offsets only what failed goes again, at once and behind what is on its way (R14). */
-UNIT_TEST(a_retried_append_goes_alone)
+static void a_retried_append_goes_alone(void **state)
 {
+    (void)state;
     struct host host;
     three_on_their_way(&host);
     const uint32_t second = latest_append(&host, 1);
@@ -429,8 +441,9 @@ UNIT_TEST(a_retried_append_goes_alone)
 }
 
 /* Goal: what was not sent yet stays behind what failed. Method: room for two of three. */
-UNIT_TEST(a_retried_append_goes_before_what_was_not_sent)
+static void a_retried_append_goes_before_what_was_not_sent(void **state)
 {
+    (void)state;
     struct host host;
     begin_single(&host);
     host.send_room = 3;
@@ -449,8 +462,9 @@ UNIT_TEST(a_retried_append_goes_before_what_was_not_sent)
     host_fini(&host);
 }
 
-UNIT_TEST(a_lost_connection_is_opened_again_and_all_is_sent_again)
+static void a_lost_connection_is_opened_again_and_all_is_sent_again(void **state)
 {
+    (void)state;
     struct host host;
     three_on_their_way(&host);
     taken(&host, latest_append(&host, 2));
@@ -464,8 +478,9 @@ UNIT_TEST(a_lost_connection_is_opened_again_and_all_is_sent_again)
     host_fini(&host);
 }
 
-UNIT_TEST(internal_is_retried_after_a_pause)
+static void internal_is_retried_after_a_pause(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -480,8 +495,9 @@ UNIT_TEST(internal_is_retried_after_a_pause)
 /* --- repairs ----------------------------------------------------------------------------------- */
 
 /* Goal: a repair opens another connection, so it must not begin while appends are on their way. */
-UNIT_TEST(a_repair_waits_for_all_that_is_on_its_way)
+static void a_repair_waits_for_all_that_is_on_its_way(void **state)
 {
+    (void)state;
     struct host host;
     begin_without_retries(&host, 1);
     send_three(&host);
@@ -505,8 +521,9 @@ UNIT_TEST(a_repair_waits_for_all_that_is_on_its_way)
     host_fini(&host);
 }
 
-UNIT_TEST(a_barrier_waits_for_what_came_behind_a_repair)
+static void a_barrier_waits_for_what_came_behind_a_repair(void **state)
 {
+    (void)state;
     struct host host;
     begin_without_retries(&host, 1);
     host_record(&host, 1, "k", "one");
@@ -526,8 +543,9 @@ UNIT_TEST(a_barrier_waits_for_what_came_behind_a_repair)
 }
 
 /* Goal: the budget of section 2.1: as many attempts as it says, the first at once, pauses between. */
-UNIT_TEST(a_repair_ends_with_its_budget)
+static void a_repair_ends_with_its_budget(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_RETRY_MAX_ATTEMPTS, 1);
@@ -547,13 +565,14 @@ UNIT_TEST(a_repair_ends_with_its_budget)
     host_fini(&host);
 }
 
-UNIT_TEST(a_stale_stream_is_opened_again)
+static void a_stale_stream_is_opened_again(void **state)
 {
     static const enum bigquery_storage_error reasons[] = {
         BIGQUERY_STREAM_FINALIZED,
         BIGQUERY_STREAM_NOT_FOUND,
         BIGQUERY_INVALID_STREAM_STATE,
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(reasons); i++) {
         struct host host;
         begin(&host);
@@ -567,8 +586,9 @@ UNIT_TEST(a_stale_stream_is_opened_again)
 }
 
 /* Goal: M21. Method: nothing is heard until the watchdog ends the connection; all siblings are mended. */
-UNIT_TEST(an_answer_that_never_comes_is_mended)
+static void an_answer_that_never_comes_is_mended(void **state)
 {
+    (void)state;
     struct host host;
     three_on_their_way(&host);
     host_fire(&host);
@@ -583,7 +603,7 @@ UNIT_TEST(an_answer_that_never_comes_is_mended)
     host_fini(&host);
 }
 
-UNIT_TEST(what_no_repetition_mends_fails)
+static void what_no_repetition_mends_fails(void **state)
 {
     static const struct {
         enum port_code code;
@@ -595,6 +615,7 @@ UNIT_TEST(what_no_repetition_mends_fails)
         {PORT_ALREADY_EXISTS, BIGQUERY_OFFSET_ALREADY_EXISTS},
         {PORT_OUT_OF_RANGE, BIGQUERY_OFFSET_OUT_OF_RANGE},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(failures); i++) {
         struct host host;
         three_on_their_way(&host);
@@ -606,8 +627,9 @@ UNIT_TEST(what_no_repetition_mends_fails)
 
 /* --- rows that are none ------------------------------------------------------------------------ */
 
-UNIT_TEST(a_row_that_is_none_is_routed_and_the_rest_goes_again)
+static void a_row_that_is_none_is_routed_and_the_rest_goes_again(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     host_record(&host, 1, "k", "one");
@@ -626,8 +648,9 @@ UNIT_TEST(a_row_that_is_none_is_routed_and_the_rest_goes_again)
     host_fini(&host);
 }
 
-UNIT_TEST(bad_rows_of_siblings_are_routed_as_well)
+static void bad_rows_of_siblings_are_routed_as_well(void **state)
 {
+    (void)state;
     struct host host;
     three_on_their_way(&host);
     const uint32_t second = latest_append(&host, 1);
@@ -644,8 +667,9 @@ UNIT_TEST(bad_rows_of_siblings_are_routed_as_well)
     host_fini(&host);
 }
 
-UNIT_TEST(rows_named_in_an_outage_are_sent_again)
+static void rows_named_in_an_outage_are_sent_again(void **state)
 {
+    (void)state;
     struct host host;
     begin_without_retries(&host, 100);
     host_record(&host, 1, "k", "one");
@@ -658,8 +682,9 @@ UNIT_TEST(rows_named_in_an_outage_are_sent_again)
 }
 
 /* Goal: each answer with bad rows must take some out, or the append would go round for ever. */
-UNIT_TEST(row_errors_that_name_no_row_fail)
+static void row_errors_that_name_no_row_fail(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -671,10 +696,11 @@ UNIT_TEST(row_errors_that_name_no_row_fail)
 /* --- tables ------------------------------------------------------------------------------------ */
 
 /* Goal: 5.2, first line, whichever code says it, and whoever is first to make the table. */
-UNIT_TEST(a_missing_table_is_created_once)
+static void a_missing_table_is_created_once(void **state)
 {
     static const enum port_code missing[] = {PORT_PERMISSION_DENIED, PORT_NOT_FOUND};
     static const enum port_code answers[] = {PORT_OK, PORT_ALREADY_EXISTS};
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(missing); i++) {
         struct host host;
         begin(&host);
@@ -698,8 +724,9 @@ UNIT_TEST(a_missing_table_is_created_once)
 }
 
 /* Goal: who may not write at all is told so within the budget (M14). */
-UNIT_TEST(a_denial_that_is_meant_ends_with_the_budget)
+static void a_denial_that_is_meant_ends_with_the_budget(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_RECOVERY_MAX_ATTEMPTS, 2);
@@ -715,8 +742,9 @@ UNIT_TEST(a_denial_that_is_meant_ends_with_the_budget)
     host_fini(&host);
 }
 
-UNIT_TEST(a_missing_table_fails_where_none_is_created)
+static void a_missing_table_fails_where_none_is_created(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_CREATE_DISPOSITION, BIGQUERY_CREATE_NEVER);
@@ -728,8 +756,9 @@ UNIT_TEST(a_missing_table_fails_where_none_is_created)
     host_fini(&host);
 }
 
-UNIT_TEST(a_table_that_cannot_be_created_fails)
+static void a_table_that_cannot_be_created_fails(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -799,8 +828,9 @@ static void mismatch(struct host *host)
 
 /* Goal: rows before a change of schema go by the old one, those behind it by the new one. Method: a row of
  * each; nothing of the second leaves before the first is stored and the table has the column. */
-UNIT_TEST(a_change_of_schema_waits_for_the_rows_before_it)
+static void a_change_of_schema_waits_for_the_rows_before_it(void **state)
 {
+    (void)state;
     struct host host;
     begin_growing(&host, true, 10);
     host_record(&host, 1, "k", "one");
@@ -823,8 +853,9 @@ UNIT_TEST(a_change_of_schema_waits_for_the_rows_before_it)
 
 /* Goal: a change of schema begins when a repair has stored the last of the rows before it. Method: the table
  * of the first row is missing. */
-UNIT_TEST(a_change_of_schema_follows_a_repair)
+static void a_change_of_schema_follows_a_repair(void **state)
 {
+    (void)state;
     struct host host;
     begin_growing(&host, true, 10);
     host_record(&host, 1, "k", "one");
@@ -841,8 +872,9 @@ UNIT_TEST(a_change_of_schema_follows_a_repair)
 }
 
 /* Goal: without leave to change the table the schema changes all the same; what it lacks is then refused. */
-UNIT_TEST(a_table_that_may_not_change_refuses_what_it_lacks)
+static void a_table_that_may_not_change_refuses_what_it_lacks(void **state)
 {
+    (void)state;
     struct host host;
     begin_growing(&host, false, 10);
     host_record(&host, 1, "k", "one");
@@ -857,8 +889,9 @@ UNIT_TEST(a_table_that_may_not_change_refuses_what_it_lacks)
 
 /* Goal: a mismatch has the table changed once, and then waits half a minute at a time (5.2, M18), however
  * small the recovery's budget is. */
-UNIT_TEST(a_mismatch_changes_the_table_once_and_then_waits)
+static void a_mismatch_changes_the_table_once_and_then_waits(void **state)
 {
+    (void)state;
     struct host host;
     begin_growing(&host, true, 1);
     host_record(&host, 1, "grown", "one");
@@ -883,8 +916,9 @@ UNIT_TEST(a_mismatch_changes_the_table_once_and_then_waits)
 
 /* Goal: rows that a change of the table saves are not routed (AL13). Method: bad rows named beside a
  * mismatch. */
-UNIT_TEST(a_mismatch_comes_before_its_bad_rows)
+static void a_mismatch_comes_before_its_bad_rows(void **state)
 {
+    (void)state;
     struct host host;
     begin_growing(&host, true, 10);
     host_record(&host, 1, "grown", "one");
@@ -908,8 +942,9 @@ UNIT_TEST(a_mismatch_comes_before_its_bad_rows)
 
 /* Goal: each kind of failure has its own budget (AL11, AL12): a denial behind a change of the table ends with
  * the recovery's, and a mismatch behind a denial does not. */
-UNIT_TEST(columns_and_tables_are_awaited_apart)
+static void columns_and_tables_are_awaited_apart(void **state)
 {
+    (void)state;
     struct host host;
     begin_growing(&host, true, 2);
     host_record(&host, 1, "grown", "one");
@@ -935,8 +970,9 @@ UNIT_TEST(columns_and_tables_are_awaited_apart)
 
 /* Goal: what failed is not forgotten: no barrier behind it is answered (AL01, and AL21 of connectors that
  * answer one all the same). */
-UNIT_TEST(no_barrier_is_answered_behind_a_failure)
+static void no_barrier_is_answered_behind_a_failure(void **state)
 {
+    (void)state;
     struct host host;
     begin_single(&host);
     host_record(&host, 1, "k", "one");
@@ -949,8 +985,9 @@ UNIT_TEST(no_barrier_is_answered_behind_a_failure)
     host_fini(&host);
 }
 
-UNIT_TEST(a_close_cancels_what_is_on_its_way)
+static void a_close_cancels_what_is_on_its_way(void **state)
 {
+    (void)state;
     struct host host;
     three_on_their_way(&host);
     host_simple(&host, SINK_EVENT_CLOSE);
@@ -966,8 +1003,9 @@ UNIT_TEST(a_close_cancels_what_is_on_its_way)
     host_fini(&host);
 }
 
-UNIT_TEST(state_of_another_sink_is_refused)
+static void state_of_another_sink_is_refused(void **state)
 {
+    (void)state;
     struct host host = {0};
     prepare();
     assert_int_equal(host_init(&host, &bigquery_at_least_once_writer_half, &user.env), ERR_OK);
@@ -981,8 +1019,9 @@ UNIT_TEST(state_of_another_sink_is_refused)
     host_fini(&host);
 }
 
-UNIT_TEST(a_verdict_of_the_policy_ends_the_life)
+static void a_verdict_of_the_policy_ends_the_life(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     host_record(&host, 1, "k", VALUE_FAILS);
@@ -992,8 +1031,9 @@ UNIT_TEST(a_verdict_of_the_policy_ends_the_life)
 }
 
 /* Goal: a sink without state asks nothing of the job; options are checked as those of its sibling. */
-UNIT_TEST(options_are_checked_and_any_job_will_do)
+static void options_are_checked_and_any_job_will_do(void **state)
 {
+    (void)state;
     uint8_t text[256];
     struct byte_writer message;
     byte_writer_init(&message, text, sizeof(text));
@@ -1010,8 +1050,9 @@ UNIT_TEST(options_are_checked_and_any_job_will_do)
                                      "9223372036854775807"));
 }
 
-UNIT_TEST(changes_wait_for_a_look_at_their_table_by_default)
+static void changes_wait_for_a_look_at_their_table_by_default(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_EAGER_OPTION_CHANGE_DATA_CAPTURE, 1);
@@ -1023,8 +1064,9 @@ UNIT_TEST(changes_wait_for_a_look_at_their_table_by_default)
 }
 
 /* Goal: 2.3. */
-UNIT_TEST(errors_are_counted_by_code_and_the_gauge_ends_at_zero)
+static void errors_are_counted_by_code_and_the_gauge_ends_at_zero(void **state)
 {
+    (void)state;
     struct host host;
     begin_without_retries(&host, 1);
     send_three(&host);
@@ -1043,8 +1085,9 @@ UNIT_TEST(errors_are_counted_by_code_and_the_gauge_ends_at_zero)
 }
 
 /* Goal: the counts of many failures do not overflow a step's list of effects, which the host would refuse. */
-UNIT_TEST(many_appends_fail_at_once)
+static void many_appends_fail_at_once(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_APPEND_BYTES, 1);
@@ -1059,8 +1102,9 @@ UNIT_TEST(many_appends_fail_at_once)
     host_fini(&host);
 }
 
-UNIT_TEST(a_row_that_an_outage_named_is_not_routed_later)
+static void a_row_that_an_outage_named_is_not_routed_later(void **state)
 {
+    (void)state;
     struct host host;
     begin_without_retries(&host, 100);
     host_record(&host, 2, "k", "sound");
@@ -1080,8 +1124,9 @@ resolve_some(void *context, const struct sink_record *record, struct bytes *dest
 }
 
 /* Goal: 2.2. */
-UNIT_TEST(a_failed_record_names_its_own_table_or_none)
+static void a_failed_record_names_its_own_table_or_none(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     user.job.destination_fixed = false;
@@ -1098,3 +1143,50 @@ UNIT_TEST(a_failed_record_names_its_own_table_or_none)
     assert_int_equal(host.send_count, 0);
     host_fini(&host);
 }
+
+TEST_MAIN(bigquery_at_least_once,
+          TEST(rows_go_to_the_default_stream_and_a_barrier_waits_for_them),
+          TEST(each_table_has_a_connection_of_its_own),
+          TEST(what_is_no_row_is_skipped_or_goes_to_the_policy),
+          TEST(a_record_is_counted_once),
+          TEST(a_resolver_without_an_answer_fails),
+          TEST(a_writer_with_too_much_under_way_takes_no_more),
+          TEST(an_idle_table_is_forgotten_when_nothing_waits),
+          TEST(an_interval_sends_what_waits_and_waits_for_it),
+          TEST(a_row_says_how_it_changes_the_table),
+          TEST(the_fields_of_changes_are_no_columns),
+          TEST(what_is_no_change_goes_to_the_policy),
+          TEST(a_retried_append_goes_alone),
+          TEST(a_retried_append_goes_before_what_was_not_sent),
+          TEST(a_lost_connection_is_opened_again_and_all_is_sent_again),
+          TEST(internal_is_retried_after_a_pause),
+          TEST(a_repair_waits_for_all_that_is_on_its_way),
+          TEST(a_barrier_waits_for_what_came_behind_a_repair),
+          TEST(a_repair_ends_with_its_budget),
+          TEST(a_stale_stream_is_opened_again),
+          TEST(an_answer_that_never_comes_is_mended),
+          TEST(what_no_repetition_mends_fails),
+          TEST(a_row_that_is_none_is_routed_and_the_rest_goes_again),
+          TEST(bad_rows_of_siblings_are_routed_as_well),
+          TEST(rows_named_in_an_outage_are_sent_again),
+          TEST(row_errors_that_name_no_row_fail),
+          TEST(a_missing_table_is_created_once),
+          TEST(a_denial_that_is_meant_ends_with_the_budget),
+          TEST(a_missing_table_fails_where_none_is_created),
+          TEST(a_table_that_cannot_be_created_fails),
+          TEST(a_change_of_schema_waits_for_the_rows_before_it),
+          TEST(a_change_of_schema_follows_a_repair),
+          TEST(a_table_that_may_not_change_refuses_what_it_lacks),
+          TEST(a_mismatch_changes_the_table_once_and_then_waits),
+          TEST(a_mismatch_comes_before_its_bad_rows),
+          TEST(columns_and_tables_are_awaited_apart),
+          TEST(no_barrier_is_answered_behind_a_failure),
+          TEST(a_close_cancels_what_is_on_its_way),
+          TEST(state_of_another_sink_is_refused),
+          TEST(a_verdict_of_the_policy_ends_the_life),
+          TEST(options_are_checked_and_any_job_will_do),
+          TEST(changes_wait_for_a_look_at_their_table_by_default),
+          TEST(errors_are_counted_by_code_and_the_gauge_ends_at_zero),
+          TEST(many_appends_fail_at_once),
+          TEST(a_row_that_an_outage_named_is_not_routed_later),
+          TEST(a_failed_record_names_its_own_table_or_none))

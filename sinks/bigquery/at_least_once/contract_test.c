@@ -161,8 +161,9 @@ static void assert_nothing_is_changed(const struct host *host)
 /* --- tables that are made ---------------------------------------------------------------------- */
 
 /* Goal: the whole way of a new table; no row leaves before its end. */
-UNIT_TEST(a_table_is_made_set_verified_and_labelled_before_its_first_row)
+static void a_table_is_made_set_verified_and_labelled_before_its_first_row(void **state)
 {
+    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_VERIFY_ONLY);
     missing(&host);
@@ -183,8 +184,9 @@ UNIT_TEST(a_table_is_made_set_verified_and_labelled_before_its_first_row)
     host_fini(&host);
 }
 
-UNIT_TEST(a_table_whose_staleness_is_not_the_sinks_is_complete_when_made)
+static void a_table_whose_staleness_is_not_the_sinks_is_complete_when_made(void **state)
 {
+    (void)state;
     struct host host;
     prepare(BIGQUERY_CONTRACT_VERIFY_ONLY, 0);
     begin(&host);
@@ -198,8 +200,9 @@ UNIT_TEST(a_table_whose_staleness_is_not_the_sinks_is_complete_when_made)
 }
 
 /* Goal: who comes second goes on with the table of the first; one that is not seen yet is looked for. */
-UNIT_TEST(a_lost_race_of_creations_goes_on)
+static void a_lost_race_of_creations_goes_on(void **state)
 {
+    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_VERIFY_ONLY);
     missing(&host);
@@ -216,8 +219,9 @@ UNIT_TEST(a_lost_race_of_creations_goes_on)
     host_fini(&host);
 }
 
-UNIT_TEST(what_is_not_to_be_created_fails)
+static void what_is_not_to_be_created_fails(void **state)
 {
+    (void)state;
     struct host host;
     prepare(BIGQUERY_CONTRACT_RECONCILE, 0);
     user.options[BIGQUERY_OPTION_CREATE_DISPOSITION].number = BIGQUERY_CREATE_NEVER;
@@ -238,8 +242,9 @@ UNIT_TEST(what_is_not_to_be_created_fails)
 /* --- tables that are there --------------------------------------------------------------------- */
 
 /* Goal: a table is verified and left as it is, labelled or not. Method: another staleness, another label. */
-UNIT_TEST(what_is_only_verified_is_never_changed)
+static void what_is_only_verified_is_never_changed(void **state)
 {
+    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_VERIFY_ONLY);
     seen(&host, (struct bytes){0}, "e1");
@@ -260,9 +265,10 @@ UNIT_TEST(what_is_only_verified_is_never_changed)
     host_fini(&host);
 }
 
-UNIT_TEST(a_table_is_claimed_before_it_is_set)
+static void a_table_is_claimed_before_it_is_set(void **state)
 {
     static const struct bytes before[] = {{0}, {(const uint8_t *)"complete_00", 11}};
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(before); i++) {
         struct host host;
         begin_with(&host, BIGQUERY_CONTRACT_RECONCILE);
@@ -280,8 +286,9 @@ UNIT_TEST(a_table_is_claimed_before_it_is_set)
 }
 
 /* Goal: a label that is complete is no proof. Method: the table that it was given to, set to something else. */
-UNIT_TEST(a_complete_table_that_has_changed_is_claimed_anew)
+static void a_complete_table_that_has_changed_is_claimed_anew(void **state)
 {
+    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_RECONCILE);
     seen(&host, (struct bytes){0}, "e1");
@@ -299,10 +306,11 @@ UNIT_TEST(a_complete_table_that_has_changed_is_claimed_anew)
     host_fini(&host);
 }
 
-UNIT_TEST(what_another_is_at_work_on_is_left_to_it)
+static void what_another_is_at_work_on_is_left_to_it(void **state)
 {
     static const enum bigquery_contract contracts[] = {BIGQUERY_CONTRACT_VERIFY_ONLY,
                                                        BIGQUERY_CONTRACT_RECONCILE};
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(contracts); i++) {
         struct host host;
         begin_with(&host, contracts[i]);
@@ -313,9 +321,10 @@ UNIT_TEST(what_another_is_at_work_on_is_left_to_it)
     }
 }
 
-UNIT_TEST(a_table_with_another_key_fails)
+static void a_table_with_another_key_fails(void **state)
 {
     static const char *const keys[] = {"other", NULL};
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(keys); i++) {
         struct host host;
         begin_with(&host, BIGQUERY_CONTRACT_RECONCILE);
@@ -329,8 +338,9 @@ UNIT_TEST(a_table_with_another_key_fails)
 /* --- trouble ----------------------------------------------------------------------------------- */
 
 /* Goal: what others change behind a look is looked at again, five times at most. */
-UNIT_TEST(a_spoilt_label_is_verified_anew)
+static void a_spoilt_label_is_verified_anew(void **state)
 {
+    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_RECONCILE);
     seen(&host, (struct bytes){0}, "e1");
@@ -352,8 +362,9 @@ UNIT_TEST(a_spoilt_label_is_verified_anew)
 }
 
 /* Goal: whether a label whose answer is lost was set, the table says. */
-UNIT_TEST(a_label_without_an_answer_is_looked_for)
+static void a_label_without_an_answer_is_looked_for(void **state)
 {
+    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_RECONCILE);
     seen(&host, (struct bytes){0}, "e1");
@@ -372,8 +383,9 @@ UNIT_TEST(a_label_without_an_answer_is_looked_for)
 
 /* Goal: every call is repeated within the budget. Method: each of a new table's way is refused once; then one
  * for ever. */
-UNIT_TEST(calls_are_repeated_within_a_budget)
+static void calls_are_repeated_within_a_budget(void **state)
 {
+    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_VERIFY_ONLY);
     refuse_call(&host, latest(&host, &bigquery_get_table_method, 0), PORT_UNAVAILABLE);
@@ -398,8 +410,9 @@ UNIT_TEST(calls_are_repeated_within_a_budget)
     host_fini(&host);
 }
 
-UNIT_TEST(what_is_refused_for_good_fails)
+static void what_is_refused_for_good_fails(void **state)
 {
+    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_VERIFY_ONLY);
     refuse_call(&host, latest(&host, &bigquery_get_table_method, 0), PORT_PERMISSION_DENIED);
@@ -423,8 +436,9 @@ UNIT_TEST(what_is_refused_for_good_fails)
 }
 
 /* Goal: a table that goes missing is made by its contract, too. */
-UNIT_TEST(a_table_that_goes_missing_is_made_with_its_contract)
+static void a_table_that_goes_missing_is_made_with_its_contract(void **state)
 {
+    (void)state;
     struct host host;
     prepare(BIGQUERY_CONTRACT_VERIFY_ONLY, 0);
     begin(&host);
@@ -438,8 +452,9 @@ UNIT_TEST(a_table_that_goes_missing_is_made_with_its_contract)
     host_fini(&host);
 }
 
-UNIT_TEST(a_close_cancels_the_call)
+static void a_close_cancels_the_call(void **state)
 {
+    (void)state;
     struct host host;
     begin_with(&host, BIGQUERY_CONTRACT_VERIFY_ONLY);
     host_simple(&host, SINK_EVENT_CLOSE);
@@ -461,8 +476,9 @@ static void assert_refused(const char *part)
     assert_non_null(strstr((const char *)text, part));
 }
 
-UNIT_TEST(options_of_the_contract_go_together)
+static void options_of_the_contract_go_together(void **state)
 {
+    (void)state;
     prepare(BIGQUERY_CONTRACT_RECONCILE, MINUTES(10));
     user.options[BIGQUERY_EAGER_OPTION_CHANGE_DATA_CAPTURE].number = 0;
     user.options[BIGQUERY_EAGER_OPTION_TABLE_CONTRACT].given = true;
@@ -476,3 +492,21 @@ UNIT_TEST(options_of_the_contract_go_together)
         BYTES_LITERAL("a b c d e f g h i j k l m n o p q");
     assert_refused("more than 16 columns");
 }
+
+TEST_MAIN(bigquery_contract,
+          TEST(a_table_is_made_set_verified_and_labelled_before_its_first_row),
+          TEST(a_table_whose_staleness_is_not_the_sinks_is_complete_when_made),
+          TEST(a_lost_race_of_creations_goes_on),
+          TEST(what_is_not_to_be_created_fails),
+          TEST(what_is_only_verified_is_never_changed),
+          TEST(a_table_is_claimed_before_it_is_set),
+          TEST(a_complete_table_that_has_changed_is_claimed_anew),
+          TEST(what_another_is_at_work_on_is_left_to_it),
+          TEST(a_table_with_another_key_fails),
+          TEST(a_spoilt_label_is_verified_anew),
+          TEST(a_label_without_an_answer_is_looked_for),
+          TEST(calls_are_repeated_within_a_budget),
+          TEST(what_is_refused_for_good_fails),
+          TEST(a_table_that_goes_missing_is_made_with_its_contract),
+          TEST(a_close_cancels_the_call),
+          TEST(options_of_the_contract_go_together))

@@ -47,8 +47,9 @@ static void write_three(struct host *host)
     host_barrier(host, 1);
 }
 
-UNIT_TEST(tables_share_once_there_is_the_least_number_of_connections)
+static void tables_share_once_there_is_the_least_number_of_connections(void **state)
 {
+    (void)state;
     struct host host;
     prepare(2, 20);
     write_three(&host);
@@ -58,8 +59,9 @@ UNIT_TEST(tables_share_once_there_is_the_least_number_of_connections)
 }
 
 /* Goal: the pool grows up to its limit, and then appends wait. Method: one append makes a connection full. */
-UNIT_TEST(a_busy_connection_is_shared_only_when_no_other_may_be_opened)
+static void a_busy_connection_is_shared_only_when_no_other_may_be_opened(void **state)
 {
+    (void)state;
     struct host host;
     prepare(1, 2);
     user.options[BIGQUERY_OPTION_MAX_IN_FLIGHT_APPENDS].number = 1;
@@ -72,8 +74,9 @@ UNIT_TEST(a_busy_connection_is_shared_only_when_no_other_may_be_opened)
     host_fini(&host);
 }
 
-UNIT_TEST(all_that_shared_a_lost_connection_send_again)
+static void all_that_shared_a_lost_connection_send_again(void **state)
 {
+    (void)state;
     struct host host;
     prepare(1, 1);
     write_three(&host);
@@ -85,8 +88,9 @@ UNIT_TEST(all_that_shared_a_lost_connection_send_again)
     host_fini(&host);
 }
 
-UNIT_TEST(a_repair_waits_for_the_answers_of_other_tables)
+static void a_repair_waits_for_the_answers_of_other_tables(void **state)
 {
+    (void)state;
     struct host host;
     prepare(1, 1);
     write_three(&host);
@@ -103,8 +107,9 @@ UNIT_TEST(a_repair_waits_for_the_answers_of_other_tables)
     host_fini(&host);
 }
 
-UNIT_TEST(a_connection_is_routed_by_its_location_or_its_stream)
+static void a_connection_is_routed_by_its_location_or_its_stream(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"", "x-goog-request-params: write_stream=" TABLE "1/streams/_default"},
         {"eu", "x-goog-request-params: write_location=projects/p/locations/eu"},
@@ -121,8 +126,9 @@ UNIT_TEST(a_connection_is_routed_by_its_location_or_its_stream)
     }
 }
 
-UNIT_TEST(a_least_number_above_the_largest_is_refused)
+static void a_least_number_above_the_largest_is_refused(void **state)
 {
+    (void)state;
     uint8_t text[128];
     struct byte_writer message;
     byte_writer_init(&message, text, sizeof(text));
@@ -134,3 +140,11 @@ UNIT_TEST(a_least_number_above_the_largest_is_refused)
         BYTES_LITERAL(
             "max_connections: 2 is less than min_connections (3); it must be at least that"));
 }
+
+TEST_MAIN(connection_pool,
+          TEST(tables_share_once_there_is_the_least_number_of_connections),
+          TEST(a_busy_connection_is_shared_only_when_no_other_may_be_opened),
+          TEST(all_that_shared_a_lost_connection_send_again),
+          TEST(a_repair_waits_for_the_answers_of_other_tables),
+          TEST(a_connection_is_routed_by_its_location_or_its_stream),
+          TEST(a_least_number_above_the_largest_is_refused))

@@ -118,8 +118,9 @@ static void grow(struct host *host, bool updates)
 }
 
 /* Goal: a new schema waits until all rows before it are stored, and goes on where they end (EO32). */
-UNIT_TEST(a_new_schema_waits_for_the_rows_before_it)
+static void a_new_schema_waits_for_the_rows_before_it(void **state)
 {
+    (void)state;
     struct host host;
     grow(&host, false);
     assert_int_equal(openings(&host), 1);
@@ -139,8 +140,9 @@ UNIT_TEST(a_new_schema_waits_for_the_rows_before_it)
 }
 
 /* Goal: with updates, the table gets the column before any row with it leaves. */
-UNIT_TEST(a_new_schema_changes_the_table_first)
+static void a_new_schema_changes_the_table_first(void **state)
 {
+    (void)state;
     struct host host;
     grow(&host, true);
     stored(&host, latest_append(&host, 1), 0);
@@ -158,8 +160,9 @@ UNIT_TEST(a_new_schema_changes_the_table_first)
 }
 
 /* Goal: a refresh that comes before any stream is none of a stream's. */
-UNIT_TEST(a_new_schema_before_any_stream)
+static void a_new_schema_before_any_stream(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     host_record(&host, 1, "1", "one");
@@ -185,8 +188,9 @@ static void append_one(struct host *host, bool updates)
 
 /* Goal: a mismatch changes the table once, and is then waited out, each time on a new connection; that
  * something lies at the offset means that it was stored. */
-UNIT_TEST(a_mismatch_is_reconciled_once_and_waited_out)
+static void a_mismatch_is_reconciled_once_and_waited_out(void **state)
 {
+    (void)state;
     struct host host;
     append_one(&host, true);
     mismatch(&host);
@@ -211,8 +215,9 @@ UNIT_TEST(a_mismatch_is_reconciled_once_and_waited_out)
 }
 
 /* Goal: waiting for a column has an end. */
-UNIT_TEST(waiting_for_a_column_has_an_end)
+static void waiting_for_a_column_has_an_end(void **state)
 {
+    (void)state;
     struct host host;
     append_one(&host, true);
     mismatch(&host);
@@ -228,8 +233,9 @@ UNIT_TEST(waiting_for_a_column_has_an_end)
 }
 
 /* Goal: without updates a mismatch says what would help. */
-UNIT_TEST(a_mismatch_without_updates_fails_with_guidance)
+static void a_mismatch_without_updates_fails_with_guidance(void **state)
 {
+    (void)state;
     struct host host;
     append_one(&host, false);
     mismatch(&host);
@@ -238,8 +244,9 @@ UNIT_TEST(a_mismatch_without_updates_fails_with_guidance)
 }
 
 /* Goal: appends that were refused before the table was changed are sent again at once. */
-UNIT_TEST(what_was_refused_before_goes_at_once)
+static void what_was_refused_before_goes_at_once(void **state)
 {
+    (void)state;
     struct host host;
     begin_with(&host, true, 1);
     host_record(&host, 1, "2", "one");
@@ -264,8 +271,9 @@ UNIT_TEST(what_was_refused_before_goes_at_once)
 
 /* Goal: a probe that meets a mismatch tries again when the table was changed, and abandons what lies at its
  * offset all the same. */
-UNIT_TEST(a_probe_waits_for_a_column)
+static void a_probe_waits_for_a_column(void **state)
 {
+    (void)state;
     struct host host;
     const struct bigquery_piece piece = {
         .table = BYTES_LITERAL(TABLE), .stream = BYTES_LITERAL(S1), .next_offset = 3};
@@ -300,8 +308,9 @@ UNIT_TEST(a_probe_waits_for_a_column)
 
 /* Goal: a connection is told the schema until it has stored something, for a request that is refused may not
  * have been heard (BQW-10). */
-UNIT_TEST(the_schema_is_told_until_rows_are_stored)
+static void the_schema_is_told_until_rows_are_stored(void **state)
 {
+    (void)state;
     struct host host;
     append_one(&host, false);
     refused(&host, latest_append(&host, 0), PORT_ABORTED, BIGQUERY_STORAGE_ERROR_NONE);
@@ -316,8 +325,9 @@ UNIT_TEST(the_schema_is_told_until_rows_are_stored)
 }
 
 /* Goal: a table is created with the columns of its rows. */
-UNIT_TEST(a_table_is_created_with_its_columns)
+static void a_table_is_created_with_its_columns(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host, false);
     host_record(&host, 1, "2", "one");
@@ -332,8 +342,9 @@ UNIT_TEST(a_table_is_created_with_its_columns)
 }
 
 /* Goal: a user that gives no schema is a fault of the configuration. */
-UNIT_TEST(a_user_without_a_schema_fails)
+static void a_user_without_a_schema_fails(void **state)
 {
+    (void)state;
     for (uint32_t i = 0; i < 2; i++) {
         struct host host;
         begin(&host, false);
@@ -345,8 +356,9 @@ UNIT_TEST(a_user_without_a_schema_fails)
 }
 
 /* Goal: a close in the midst of a reconciliation cancels its call. */
-UNIT_TEST(a_close_cancels_a_reconciliation)
+static void a_close_cancels_a_reconciliation(void **state)
 {
+    (void)state;
     struct host host;
     append_one(&host, true);
     mismatch(&host);
@@ -356,3 +368,17 @@ UNIT_TEST(a_close_cancels_a_reconciliation)
     assert_int_equal(host.cancel_count, before + 2);
     host_fini(&host);
 }
+
+TEST_MAIN(exactly_once_schema,
+          TEST(a_new_schema_waits_for_the_rows_before_it),
+          TEST(a_new_schema_changes_the_table_first),
+          TEST(a_new_schema_before_any_stream),
+          TEST(a_mismatch_is_reconciled_once_and_waited_out),
+          TEST(waiting_for_a_column_has_an_end),
+          TEST(a_mismatch_without_updates_fails_with_guidance),
+          TEST(what_was_refused_before_goes_at_once),
+          TEST(a_probe_waits_for_a_column),
+          TEST(the_schema_is_told_until_rows_are_stored),
+          TEST(a_table_is_created_with_its_columns),
+          TEST(a_user_without_a_schema_fails),
+          TEST(a_close_cancels_a_reconciliation))

@@ -121,8 +121,9 @@ static struct bigquery_piece piece_of(const struct host *host)
 
 /* --- intervals --------------------------------------------------------------------------------- */
 
-UNIT_TEST(rows_of_an_interval_go_in_one_append_of_a_fresh_stream)
+static void rows_of_an_interval_go_in_one_append_of_a_fresh_stream(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     host_record(&host, 1, "k", "one");
@@ -147,8 +148,9 @@ UNIT_TEST(rows_of_an_interval_go_in_one_append_of_a_fresh_stream)
     host_fini(&host);
 }
 
-UNIT_TEST(full_appends_are_pipelined_at_the_offsets_that_follow)
+static void full_appends_are_pipelined_at_the_offsets_that_follow(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_APPEND_BYTES, 10);
@@ -166,8 +168,9 @@ UNIT_TEST(full_appends_are_pipelined_at_the_offsets_that_follow)
 }
 
 /* Goal: nothing new, nothing handed over (4.8); the stream goes on. */
-UNIT_TEST(an_interval_without_rows_hands_over_state_only)
+static void an_interval_without_rows_hands_over_state_only(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -188,8 +191,9 @@ UNIT_TEST(an_interval_without_rows_hands_over_state_only)
     host_fini(&host);
 }
 
-UNIT_TEST(what_is_no_row_is_skipped_or_goes_to_the_policy)
+static void what_is_no_row_is_skipped_or_goes_to_the_policy(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_ROW_BYTES, 5);
@@ -213,8 +217,9 @@ UNIT_TEST(what_is_no_row_is_skipped_or_goes_to_the_policy)
     host_fini(&host);
 }
 
-UNIT_TEST(a_writer_with_too_much_under_way_takes_no_more)
+static void a_writer_with_too_much_under_way_takes_no_more(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_APPEND_BYTES, 1);
@@ -231,8 +236,9 @@ UNIT_TEST(a_writer_with_too_much_under_way_takes_no_more)
     host_fini(&host);
 }
 
-UNIT_TEST(an_idle_table_is_forgotten_when_its_snapshot_has_all)
+static void an_idle_table_is_forgotten_when_its_snapshot_has_all(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -269,8 +275,9 @@ static void two_on_their_way(struct host *host)
     assert_int_equal(appends(host), 2);
 }
 
-UNIT_TEST(a_retried_append_pulls_back_those_behind_it)
+static void a_retried_append_pulls_back_those_behind_it(void **state)
 {
+    (void)state;
     struct host host;
     two_on_their_way(&host);
     const uint32_t first = latest_append(&host, 1);
@@ -291,8 +298,9 @@ UNIT_TEST(a_retried_append_pulls_back_those_behind_it)
     host_fini(&host);
 }
 
-UNIT_TEST(a_lost_connection_is_opened_again_and_all_is_sent_again)
+static void a_lost_connection_is_opened_again_and_all_is_sent_again(void **state)
 {
+    (void)state;
     struct host host;
     two_on_their_way(&host);
     stored(&host, latest_append(&host, 1), 0);
@@ -307,8 +315,9 @@ UNIT_TEST(a_lost_connection_is_opened_again_and_all_is_sent_again)
     host_fini(&host);
 }
 
-UNIT_TEST(the_client_reconnects_after_unknown_but_not_over_quota)
+static void the_client_reconnects_after_unknown_but_not_over_quota(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -322,8 +331,9 @@ UNIT_TEST(the_client_reconnects_after_unknown_but_not_over_quota)
     host_fini(&host);
 }
 
-UNIT_TEST(already_exists_without_a_storage_error_is_no_success)
+static void already_exists_without_a_storage_error_is_no_success(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -332,8 +342,9 @@ UNIT_TEST(already_exists_without_a_storage_error_is_no_success)
     host_fini(&host);
 }
 
-UNIT_TEST(an_answer_that_never_comes_ends_the_connection)
+static void an_answer_that_never_comes_ends_the_connection(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -349,8 +360,9 @@ UNIT_TEST(an_answer_that_never_comes_ends_the_connection)
     host_fini(&host);
 }
 
-UNIT_TEST(a_connection_without_progress_is_final)
+static void a_connection_without_progress_is_final(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_RETRY_DURATION, SECONDS(1));
@@ -369,8 +381,9 @@ UNIT_TEST(a_connection_without_progress_is_final)
     host_fini(&host);
 }
 
-UNIT_TEST(an_exhausted_service_is_given_time)
+static void an_exhausted_service_is_given_time(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -384,8 +397,9 @@ UNIT_TEST(an_exhausted_service_is_given_time)
 
 /* --- repairs ----------------------------------------------------------------------------------- */
 
-UNIT_TEST(stored_before_is_stored)
+static void stored_before_is_stored(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -395,8 +409,9 @@ UNIT_TEST(stored_before_is_stored)
     host_fini(&host);
 }
 
-UNIT_TEST(a_failed_append_is_repaired_at_its_offset_when_all_are_answered)
+static void a_failed_append_is_repaired_at_its_offset_when_all_are_answered(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_RETRY_MAX_ATTEMPTS, 1);
@@ -420,8 +435,9 @@ UNIT_TEST(a_failed_append_is_repaired_at_its_offset_when_all_are_answered)
     host_fini(&host);
 }
 
-UNIT_TEST(a_repair_ends_with_its_budget)
+static void a_repair_ends_with_its_budget(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_RETRY_MAX_ATTEMPTS, 1);
@@ -438,8 +454,9 @@ UNIT_TEST(a_repair_ends_with_its_budget)
     host_fini(&host);
 }
 
-UNIT_TEST(a_row_that_is_none_is_routed_and_the_rest_moves_up)
+static void a_row_that_is_none_is_routed_and_the_rest_moves_up(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_APPEND_BYTES, 6);
@@ -467,8 +484,9 @@ UNIT_TEST(a_row_that_is_none_is_routed_and_the_rest_moves_up)
     host_fini(&host);
 }
 
-UNIT_TEST(an_append_of_bad_rows_only_leaves_nothing)
+static void an_append_of_bad_rows_only_leaves_nothing(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -481,8 +499,9 @@ UNIT_TEST(an_append_of_bad_rows_only_leaves_nothing)
 }
 
 /* Goal: rows named under a transient code are not to blame (#213). */
-UNIT_TEST(rows_named_in_an_outage_are_sent_again)
+static void rows_named_in_an_outage_are_sent_again(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -493,8 +512,9 @@ UNIT_TEST(rows_named_in_an_outage_are_sent_again)
     host_fini(&host);
 }
 
-UNIT_TEST(row_errors_that_name_no_row_fail)
+static void row_errors_that_name_no_row_fail(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -505,8 +525,9 @@ UNIT_TEST(row_errors_that_name_no_row_fail)
 
 /* Goal: a replay that makes no progress ends (EO30). Method: what was behind a refused append is refused for
  * a row that it has not. */
-UNIT_TEST(a_replay_whose_errors_name_no_row_fails)
+static void a_replay_whose_errors_name_no_row_fails(void **state)
 {
+    (void)state;
     struct host host;
     two_on_their_way(&host);
     const uint32_t behind = latest_append(&host, 0);
@@ -519,8 +540,9 @@ UNIT_TEST(a_replay_whose_errors_name_no_row_fails)
 
 /* Goal: rows are counted once, and an append that is only stranded behind one that failed is no failure
  * (2.3). Method: two on their way, of which the first fails within the service. */
-UNIT_TEST(rows_and_failures_are_counted_once)
+static void rows_and_failures_are_counted_once(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_MAX_APPEND_BYTES, 1);
@@ -540,8 +562,9 @@ UNIT_TEST(rows_and_failures_are_counted_once)
     host_fini(&host);
 }
 
-UNIT_TEST(an_append_stored_behind_a_refused_one_fails)
+static void an_append_stored_behind_a_refused_one_fails(void **state)
 {
+    (void)state;
     struct host host;
     two_on_their_way(&host);
     const uint32_t behind = latest_append(&host, 0);
@@ -551,8 +574,9 @@ UNIT_TEST(an_append_stored_behind_a_refused_one_fails)
     host_fini(&host);
 }
 
-UNIT_TEST(a_replay_that_meets_stored_rows_fails)
+static void a_replay_that_meets_stored_rows_fails(void **state)
 {
+    (void)state;
     struct host host;
     two_on_their_way(&host);
     const uint32_t behind = latest_append(&host, 0);
@@ -563,8 +587,9 @@ UNIT_TEST(a_replay_that_meets_stored_rows_fails)
     host_fini(&host);
 }
 
-UNIT_TEST(an_offset_that_is_echoed_wrong_fails)
+static void an_offset_that_is_echoed_wrong_fails(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -574,13 +599,14 @@ UNIT_TEST(an_offset_that_is_echoed_wrong_fails)
 }
 
 /* Goal: rows of this interval are in a stream that is gone: only a restart brings them back. */
-UNIT_TEST(a_stream_that_is_gone_in_mid_run_fails)
+static void a_stream_that_is_gone_in_mid_run_fails(void **state)
 {
     static const enum bigquery_storage_error reasons[] = {
         BIGQUERY_STREAM_FINALIZED,
         BIGQUERY_STREAM_NOT_FOUND,
         BIGQUERY_INVALID_STREAM_STATE,
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(reasons); i++) {
         struct host host;
         begin(&host);
@@ -593,9 +619,10 @@ UNIT_TEST(a_stream_that_is_gone_in_mid_run_fails)
 
 /* --- streams and tables ------------------------------------------------------------------------ */
 
-UNIT_TEST(a_missing_table_is_created_once)
+static void a_missing_table_is_created_once(void **state)
 {
     static const enum port_code answers[] = {PORT_OK, PORT_ALREADY_EXISTS};
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(answers); i++) {
         struct host host;
         begin(&host);
@@ -622,8 +649,9 @@ UNIT_TEST(a_missing_table_is_created_once)
     }
 }
 
-UNIT_TEST(a_missing_table_fails_where_none_is_created)
+static void a_missing_table_fails_where_none_is_created(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_CREATE_DISPOSITION, BIGQUERY_CREATE_NEVER);
@@ -635,8 +663,9 @@ UNIT_TEST(a_missing_table_fails_where_none_is_created)
     host_fini(&host);
 }
 
-UNIT_TEST(a_stream_is_asked_for_again_after_an_unknown_outcome)
+static void a_stream_is_asked_for_again_after_an_unknown_outcome(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_RECOVERY_MAX_ATTEMPTS, 2);
@@ -652,8 +681,9 @@ UNIT_TEST(a_stream_is_asked_for_again_after_an_unknown_outcome)
     host_fini(&host);
 }
 
-UNIT_TEST(a_table_that_cannot_be_created_fails)
+static void a_table_that_cannot_be_created_fails(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     host_record(&host, 1, "k", "one");
@@ -666,8 +696,9 @@ UNIT_TEST(a_table_that_cannot_be_created_fails)
     host_fini(&host);
 }
 
-UNIT_TEST(a_stream_without_a_name_fails)
+static void a_stream_without_a_name_fails(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     host_record(&host, 1, "k", "one");
@@ -717,8 +748,9 @@ static void restore_one(struct host *host)
     assert_append(host, latest_append(host, 0), S1, 3, "a", 1);
 }
 
-UNIT_TEST(a_restored_stream_that_takes_the_probe_goes_on)
+static void a_restored_stream_that_takes_the_probe_goes_on(void **state)
 {
+    (void)state;
     struct host host;
     restore_one(&host);
     stored(&host, latest_append(&host, 0), 3);
@@ -731,7 +763,7 @@ UNIT_TEST(a_restored_stream_that_takes_the_probe_goes_on)
 }
 
 /* Goal: rows past the restored offset come again: a stream that has some, or is gone, is left alone. */
-UNIT_TEST(a_restored_stream_that_refuses_the_probe_is_abandoned)
+static void a_restored_stream_that_refuses_the_probe_is_abandoned(void **state)
 {
     static const struct {
         enum port_code code;
@@ -744,6 +776,7 @@ UNIT_TEST(a_restored_stream_that_refuses_the_probe_is_abandoned)
         {PORT_INVALID_ARGUMENT, BIGQUERY_INVALID_STREAM_STATE},
         {PORT_NOT_FOUND, BIGQUERY_STORAGE_ERROR_NONE},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(answers); i++) {
         struct host host;
         restore_one(&host);
@@ -761,8 +794,9 @@ UNIT_TEST(a_restored_stream_that_refuses_the_probe_is_abandoned)
 }
 
 /* Goal: both fields count (4.8): a fresh stream that comes to the restored offset is news. */
-UNIT_TEST(a_fresh_stream_at_the_old_offset_is_handed_over)
+static void a_fresh_stream_at_the_old_offset_is_handed_over(void **state)
 {
+    (void)state;
     struct host host;
     const struct bigquery_piece piece = {BYTES_LITERAL(TABLE), BYTES_LITERAL(S1), 1, 4};
     prepare();
@@ -777,8 +811,9 @@ UNIT_TEST(a_fresh_stream_at_the_old_offset_is_handed_over)
     host_fini(&host);
 }
 
-UNIT_TEST(a_probe_is_tried_again_in_an_outage)
+static void a_probe_is_tried_again_in_an_outage(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(BIGQUERY_OPTION_RETRY_MAX_ATTEMPTS, 1);
@@ -795,8 +830,9 @@ UNIT_TEST(a_probe_is_tried_again_in_an_outage)
     host_fini(&host);
 }
 
-UNIT_TEST(a_probe_with_a_bad_row_adopts_the_stream)
+static void a_probe_with_a_bad_row_adopts_the_stream(void **state)
 {
+    (void)state;
     struct host host;
     const struct bigquery_piece piece = {BYTES_LITERAL(TABLE), BYTES_LITERAL(S1), 3, 4};
     prepare();
@@ -813,8 +849,9 @@ UNIT_TEST(a_probe_with_a_bad_row_adopts_the_stream)
     host_fini(&host);
 }
 
-UNIT_TEST(a_probe_that_fails_for_good_fails_the_job)
+static void a_probe_that_fails_for_good_fails_the_job(void **state)
 {
+    (void)state;
     struct host host;
     restore_one(&host);
     refused(&host, latest_append(&host, 0), PORT_INVALID_ARGUMENT, BIGQUERY_STORAGE_ERROR_NONE);
@@ -823,7 +860,7 @@ UNIT_TEST(a_probe_that_fails_for_good_fails_the_job)
 }
 
 /* Goal: of several streams the latest is adopted, and of equals the first by name. */
-UNIT_TEST(the_latest_of_several_pieces_is_adopted)
+static void the_latest_of_several_pieces_is_adopted(void **state)
 {
     const struct {
         struct bigquery_piece pieces[PIECES_MAX];
@@ -838,6 +875,7 @@ UNIT_TEST(the_latest_of_several_pieces_is_adopted)
           {BYTES_LITERAL(TABLE), BYTES_LITERAL(S1), 2, 4}},
          S1},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct host host;
         prepare();
@@ -850,8 +888,9 @@ UNIT_TEST(the_latest_of_several_pieces_is_adopted)
     }
 }
 
-UNIT_TEST(state_of_another_table_or_corrupt_is_refused)
+static void state_of_another_table_or_corrupt_is_refused(void **state)
 {
+    (void)state;
     struct host host;
     const struct bigquery_piece other = {
         BYTES_LITERAL("projects/p/datasets/d/tables/other"), BYTES_LITERAL(S1), 1, 1};
@@ -887,7 +926,7 @@ static size_t encode_bare(struct bytes stream, uint64_t next_offset, uint8_t dat
 
 /* Goal: state of version 1 is the fixed table's, if its stream is (4.1, EO36). Method: a stream of this
  * table, none yet, one of another table, one that only begins like this table, and no fixed table. */
-UNIT_TEST(state_without_a_table_is_of_the_fixed_one)
+static void state_without_a_table_is_of_the_fixed_one(void **state)
 {
     const struct {
         struct bytes stream;
@@ -901,6 +940,7 @@ UNIT_TEST(state_without_a_table_is_of_the_fixed_one)
         {BYTES_LITERAL(TABLE "/streams/"), true, false},
         {BYTES_LITERAL(S1), false, false},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
         struct host host;
         uint8_t data[256];
@@ -941,8 +981,9 @@ resolve(void *context, const struct sink_record *record, struct bytes *destinati
     return resolved == NULL ? SINK_USER_OK : SINK_USER_NONE;
 }
 
-UNIT_TEST(each_table_has_a_stream_of_its_own)
+static void each_table_has_a_stream_of_its_own(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     resolved = NULL;
@@ -967,8 +1008,9 @@ UNIT_TEST(each_table_has_a_stream_of_its_own)
     host_fini(&host);
 }
 
-UNIT_TEST(a_resolver_without_an_answer_fails)
+static void a_resolver_without_an_answer_fails(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     resolved = "";
@@ -982,8 +1024,9 @@ UNIT_TEST(a_resolver_without_an_answer_fails)
 
 /* --- the end ----------------------------------------------------------------------------------- */
 
-UNIT_TEST(a_close_cancels_what_is_on_its_way_and_finalizes_nothing)
+static void a_close_cancels_what_is_on_its_way_and_finalizes_nothing(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     write_interval(&host, "one");
@@ -1001,8 +1044,9 @@ UNIT_TEST(a_close_cancels_what_is_on_its_way_and_finalizes_nothing)
     host_fini(&host);
 }
 
-UNIT_TEST(a_verdict_of_the_policy_ends_the_life)
+static void a_verdict_of_the_policy_ends_the_life(void **state)
 {
+    (void)state;
     struct host host;
     begin(&host);
     host_record(&host, 1, "k", VALUE_FAILS);
@@ -1052,8 +1096,9 @@ static void assert_flush(struct host *host, uint32_t send, const char *stream, i
     generic_forget(host, &decoded);
 }
 
-UNIT_TEST(committables_are_flushed_one_after_the_other)
+static void committables_are_flushed_one_after_the_other(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -1071,8 +1116,9 @@ UNIT_TEST(committables_are_flushed_one_after_the_other)
     host_fini(&host);
 }
 
-UNIT_TEST(what_was_flushed_before_is_done)
+static void what_was_flushed_before_is_done(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -1082,8 +1128,9 @@ UNIT_TEST(what_was_flushed_before_is_done)
     host_fini(&host);
 }
 
-UNIT_TEST(a_flush_is_repeated_until_its_budget_is_spent)
+static void a_flush_is_repeated_until_its_budget_is_spent(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -1100,8 +1147,9 @@ UNIT_TEST(a_flush_is_repeated_until_its_budget_is_spent)
 }
 
 /* Goal: a new table is denied for a while, but only where this sink may have made it (BQW-46). */
-UNIT_TEST(a_denied_flush_waits_only_where_tables_are_created)
+static void a_denied_flush_waits_only_where_tables_are_created(void **state)
 {
+    (void)state;
     for (uint32_t never = 0; never < 2; never++) {
         struct host host;
         struct commit commit;
@@ -1114,7 +1162,7 @@ UNIT_TEST(a_denied_flush_waits_only_where_tables_are_created)
     }
 }
 
-UNIT_TEST(what_cannot_be_flushed_is_never_taken_for_flushed)
+static void what_cannot_be_flushed_is_never_taken_for_flushed(void **state)
 {
     static const struct {
         enum port_code code;
@@ -1125,6 +1173,7 @@ UNIT_TEST(what_cannot_be_flushed_is_never_taken_for_flushed)
         {PORT_OUT_OF_RANGE, SINK_REASON_SERVICE},
         {PORT_FAILED_PRECONDITION, SINK_REASON_SERVICE},
     };
+    (void)state;
     for (size_t i = 0; i < ARRAY_COUNT(answers); i++) {
         struct host host;
         struct commit commit;
@@ -1143,8 +1192,9 @@ UNIT_TEST(what_cannot_be_flushed_is_never_taken_for_flushed)
     host_fini(&host);
 }
 
-UNIT_TEST(a_committable_that_is_none_fails)
+static void a_committable_that_is_none_fails(void **state)
 {
+    (void)state;
     struct host host;
     const struct sink_commit_request request = {.data = BYTES_LITERAL("nonsense")};
     prepare();
@@ -1155,8 +1205,9 @@ UNIT_TEST(a_committable_that_is_none_fails)
 }
 
 /* Goal: nothing of a commit leaves that does not read as a whole. */
-UNIT_TEST(a_commit_is_read_before_any_of_it_leaves)
+static void a_commit_is_read_before_any_of_it_leaves(void **state)
 {
+    (void)state;
     struct host host;
     uint8_t bytes[256];
     const struct bigquery_committable sound = {BYTES_LITERAL(S1), 4, 0};
@@ -1173,8 +1224,9 @@ UNIT_TEST(a_commit_is_read_before_any_of_it_leaves)
     host_fini(&host);
 }
 
-UNIT_TEST(a_close_cancels_the_flush)
+static void a_close_cancels_the_flush(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -1193,7 +1245,7 @@ static enum err validate(struct byte_writer *message, uint8_t *text, size_t size
     return bigquery_exactly_once.validate(user.options, &user.job, message);
 }
 
-UNIT_TEST(a_job_that_breaks_the_guarantee_is_refused)
+static void a_job_that_breaks_the_guarantee_is_refused(void **state)
 {
     static const struct {
         size_t field;
@@ -1205,6 +1257,7 @@ UNIT_TEST(a_job_that_breaks_the_guarantee_is_refused)
         {offsetof(struct sink_job, checkpoints_after_finish), false, "after tasks finish"},
         {offsetof(struct sink_job, runtime_automatic), true, "automatic"},
     };
+    (void)state;
     struct byte_writer message;
     uint8_t text[256];
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -1223,7 +1276,7 @@ UNIT_TEST(a_job_that_breaks_the_guarantee_is_refused)
     assert_int_equal(validate(&message, text, sizeof(text)), ERR_OK);
 }
 
-UNIT_TEST(options_are_checked)
+static void options_are_checked(void **state)
 {
     static const struct {
         enum bigquery_option option;
@@ -1237,6 +1290,7 @@ UNIT_TEST(options_are_checked)
     };
     static const char *const tables[] = {
         "", "projects/p/datasets/d/tables/", "projects/p/datasets/d/tables/t/x", "p.d.t"};
+    (void)state;
     struct byte_writer message;
     uint8_t text[256];
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
@@ -1256,8 +1310,9 @@ UNIT_TEST(options_are_checked)
 /* --- frames ------------------------------------------------------------------------------------ */
 
 /* Goal: bytes that were cut or changed are never taken for whole. Method: every length, every byte. */
-UNIT_TEST(frames_survive_cuts_and_flips)
+static void frames_survive_cuts_and_flips(void **state)
 {
+    (void)state;
     const struct bigquery_piece piece = {BYTES_LITERAL(TABLE), BYTES_LITERAL(S1), 7, 9};
     const struct bigquery_committable committable = {BYTES_LITERAL(S1), 6, 3};
     uint8_t bytes[2][160];
@@ -1283,8 +1338,9 @@ UNIT_TEST(frames_survive_cuts_and_flips)
     }
 }
 
-UNIT_TEST(frames_say_what_they_hold)
+static void frames_say_what_they_hold(void **state)
 {
+    (void)state;
     uint8_t bytes[160];
     struct bigquery_piece piece = {BYTES_LITERAL(TABLE), {0}, 0, 9};
     struct bigquery_piece found;
@@ -1298,3 +1354,61 @@ UNIT_TEST(frames_say_what_they_hold)
     bigquery_piece_encode(&piece, bytes);
     assert_int_equal(bigquery_piece_decode(whole, &found), ERR_INVALID);
 }
+
+TEST_MAIN(bigquery_exactly_once,
+          TEST(rows_of_an_interval_go_in_one_append_of_a_fresh_stream),
+          TEST(full_appends_are_pipelined_at_the_offsets_that_follow),
+          TEST(an_interval_without_rows_hands_over_state_only),
+          TEST(what_is_no_row_is_skipped_or_goes_to_the_policy),
+          TEST(a_writer_with_too_much_under_way_takes_no_more),
+          TEST(an_idle_table_is_forgotten_when_its_snapshot_has_all),
+          TEST(a_retried_append_pulls_back_those_behind_it),
+          TEST(a_lost_connection_is_opened_again_and_all_is_sent_again),
+          TEST(the_client_reconnects_after_unknown_but_not_over_quota),
+          TEST(already_exists_without_a_storage_error_is_no_success),
+          TEST(an_answer_that_never_comes_ends_the_connection),
+          TEST(a_connection_without_progress_is_final),
+          TEST(an_exhausted_service_is_given_time),
+          TEST(stored_before_is_stored),
+          TEST(a_failed_append_is_repaired_at_its_offset_when_all_are_answered),
+          TEST(a_repair_ends_with_its_budget),
+          TEST(a_row_that_is_none_is_routed_and_the_rest_moves_up),
+          TEST(an_append_of_bad_rows_only_leaves_nothing),
+          TEST(rows_named_in_an_outage_are_sent_again),
+          TEST(row_errors_that_name_no_row_fail),
+          TEST(a_replay_whose_errors_name_no_row_fails),
+          TEST(rows_and_failures_are_counted_once),
+          TEST(an_append_stored_behind_a_refused_one_fails),
+          TEST(a_replay_that_meets_stored_rows_fails),
+          TEST(an_offset_that_is_echoed_wrong_fails),
+          TEST(a_stream_that_is_gone_in_mid_run_fails),
+          TEST(a_missing_table_is_created_once),
+          TEST(a_missing_table_fails_where_none_is_created),
+          TEST(a_stream_is_asked_for_again_after_an_unknown_outcome),
+          TEST(a_table_that_cannot_be_created_fails),
+          TEST(a_stream_without_a_name_fails),
+          TEST(a_restored_stream_that_takes_the_probe_goes_on),
+          TEST(a_restored_stream_that_refuses_the_probe_is_abandoned),
+          TEST(a_fresh_stream_at_the_old_offset_is_handed_over),
+          TEST(a_probe_is_tried_again_in_an_outage),
+          TEST(a_probe_with_a_bad_row_adopts_the_stream),
+          TEST(a_probe_that_fails_for_good_fails_the_job),
+          TEST(the_latest_of_several_pieces_is_adopted),
+          TEST(state_of_another_table_or_corrupt_is_refused),
+          TEST(state_without_a_table_is_of_the_fixed_one),
+          TEST(each_table_has_a_stream_of_its_own),
+          TEST(a_resolver_without_an_answer_fails),
+          TEST(a_close_cancels_what_is_on_its_way_and_finalizes_nothing),
+          TEST(a_verdict_of_the_policy_ends_the_life),
+          TEST(committables_are_flushed_one_after_the_other),
+          TEST(what_was_flushed_before_is_done),
+          TEST(a_flush_is_repeated_until_its_budget_is_spent),
+          TEST(a_denied_flush_waits_only_where_tables_are_created),
+          TEST(what_cannot_be_flushed_is_never_taken_for_flushed),
+          TEST(a_committable_that_is_none_fails),
+          TEST(a_commit_is_read_before_any_of_it_leaves),
+          TEST(a_close_cancels_the_flush),
+          TEST(a_job_that_breaks_the_guarantee_is_refused),
+          TEST(options_are_checked),
+          TEST(frames_survive_cuts_and_flips),
+          TEST(frames_say_what_they_hold))

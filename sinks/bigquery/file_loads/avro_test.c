@@ -197,8 +197,9 @@ static void full_row(struct row *row)
 
 /* Goal: another reader finds each value in its column, whatever the order in the row. Method: one value of
  * each type, at the ends of their ranges. */
-UNIT_TEST(each_type_is_read_back)
+static void each_type_is_read_back(void **state)
 {
+    (void)state;
     struct columns columns;
     struct file file;
     struct row row;
@@ -246,8 +247,9 @@ UNIT_TEST(each_type_is_read_back)
 }
 
 /* Goal: what a row leaves out is null or empty; of several values the last one counts. */
-UNIT_TEST(what_is_left_out_is_null)
+static void what_is_left_out_is_null(void **state)
 {
+    (void)state;
     struct columns columns;
     struct file file;
     struct row row;
@@ -276,8 +278,9 @@ UNIT_TEST(what_is_left_out_is_null)
 }
 
 /* Goal: a file has any number of blocks, each of any number of rows. */
-UNIT_TEST(blocks_follow_each_other)
+static void blocks_follow_each_other(void **state)
 {
+    (void)state;
     struct columns columns = {0};
     struct file file;
     struct row rows[5];
@@ -306,8 +309,9 @@ UNIT_TEST(blocks_follow_each_other)
 /* --- the schema ---------------------------------------------------------------------------------- */
 
 /* Goal: types that loads tell apart by their names have them: a DATETIME is no text (M34). */
-UNIT_TEST(the_schema_names_logical_types)
+static void the_schema_names_logical_types(void **state)
 {
+    (void)state;
     struct columns columns;
     struct file file;
     static const char schema[] =
@@ -341,8 +345,9 @@ UNIT_TEST(the_schema_names_logical_types)
 }
 
 /* Goal: a schema that Avro has no name for, or that is none, is refused before a byte is written. */
-UNIT_TEST(a_schema_has_names_types_and_modes)
+static void a_schema_has_names_types_and_modes(void **state)
 {
+    (void)state;
     static const struct {
         const char *name;
         uint32_t type;
@@ -380,8 +385,9 @@ static enum err write_row(const struct columns *columns, struct bytes row)
 
 /* Goal: a row that does not fit its columns is told so, and one that does is measured. Method: each way
  * in which it may not, from a row that does. */
-UNIT_TEST(a_row_that_does_not_fit_is_refused)
+static void a_row_that_does_not_fit_is_refused(void **state)
 {
+    (void)state;
     struct columns columns;
     struct row row;
     all_types(&columns);
@@ -426,8 +432,9 @@ UNIT_TEST(a_row_that_does_not_fit_is_refused)
 
 /* Goal: bytes that are no row are refused. Method: every prefix of a row that ends within a field, a
  * fixed-size value, a length beyond the end. */
-UNIT_TEST(bytes_that_are_no_row_are_refused)
+static void bytes_that_are_no_row_are_refused(void **state)
 {
+    (void)state;
     struct columns columns = {0};
     struct row row;
     add_column(&columns, "a", BIGQUERY_FIELD_BYTES, BIGQUERY_FIELD_NULLABLE);
@@ -451,3 +458,12 @@ UNIT_TEST(bytes_that_are_no_row_are_refused)
         assert_int_equal(write_row(&columns, wrong[i]), ERR_INVALID);
     }
 }
+
+TEST_MAIN(bigquery_avro,
+          TEST(each_type_is_read_back),
+          TEST(what_is_left_out_is_null),
+          TEST(blocks_follow_each_other),
+          TEST(the_schema_names_logical_types),
+          TEST(a_schema_has_names_types_and_modes),
+          TEST(a_row_that_does_not_fit_is_refused),
+          TEST(bytes_that_are_no_row_are_refused))

@@ -196,8 +196,9 @@ static void store(struct host *host)
     answer(host, &storage_write_object_method, &response);
 }
 
-UNIT_TEST(rows_of_an_interval_become_one_file)
+static void rows_of_an_interval_become_one_file(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     open_writer(&host);
@@ -224,8 +225,9 @@ UNIT_TEST(rows_of_an_interval_become_one_file)
 }
 
 /* Goal: a file's name never comes again while its writer lives (FL12): a commit that is pending names it. */
-UNIT_TEST(each_interval_has_names_of_its_own)
+static void each_interval_has_names_of_its_own(void **state)
 {
+    (void)state;
     static const char *const ends[] = {"-0.avro", "-1.avro", "-2.avro"};
     struct host host;
     prepare();
@@ -241,8 +243,9 @@ UNIT_TEST(each_interval_has_names_of_its_own)
     host_fini(&host);
 }
 
-UNIT_TEST(nothing_written_is_no_file)
+static void nothing_written_is_no_file(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     open_writer(&host);
@@ -255,8 +258,9 @@ UNIT_TEST(nothing_written_is_no_file)
     host_fini(&host);
 }
 
-UNIT_TEST(a_full_file_is_stored_before_more_is_taken)
+static void a_full_file_is_stored_before_more_is_taken(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     option(FILE_LOADS_OPTION_MAX_STAGING_FILE_BYTES, 8);
@@ -277,8 +281,9 @@ UNIT_TEST(a_full_file_is_stored_before_more_is_taken)
     host_fini(&host);
 }
 
-UNIT_TEST(an_error_of_storage_fails_the_writer)
+static void an_error_of_storage_fails_the_writer(void **state)
 {
+    (void)state;
     static const struct {
         enum port_code code;
         enum sink_reason reason;
@@ -299,8 +304,9 @@ UNIT_TEST(an_error_of_storage_fails_the_writer)
     }
 }
 
-UNIT_TEST(rows_that_are_none_go_to_the_policy)
+static void rows_that_are_none_go_to_the_policy(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     open_writer(&host);
@@ -324,8 +330,9 @@ UNIT_TEST(rows_that_are_none_go_to_the_policy)
 }
 
 /* Goal: a file has one schema. Method: it grows between two rows. */
-UNIT_TEST(another_schema_begins_another_file)
+static void another_schema_begins_another_file(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     open_writer(&host);
@@ -344,8 +351,9 @@ UNIT_TEST(another_schema_begins_another_file)
 }
 
 /* Goal: M34: Parquet cannot name a JSON column. */
-UNIT_TEST(json_is_staged_as_avro_whatever_was_asked_for)
+static void json_is_staged_as_avro_whatever_was_asked_for(void **state)
 {
+    (void)state;
     for (uint32_t json = 0; json < 2; json++) {
         struct host host;
         prepare();
@@ -363,8 +371,9 @@ UNIT_TEST(json_is_staged_as_avro_whatever_was_asked_for)
 }
 
 /* Goal: files of the end of input are of the checkpoint that they go with, and in batch mode of none. */
-UNIT_TEST(the_end_of_input_says_which_checkpoint_its_files_are_of)
+static void the_end_of_input_says_which_checkpoint_its_files_are_of(void **state)
 {
+    (void)state;
     for (uint32_t batch = 0; batch < 2; batch++) {
         struct host host;
         prepare();
@@ -382,8 +391,9 @@ UNIT_TEST(the_end_of_input_says_which_checkpoint_its_files_are_of)
     }
 }
 
-UNIT_TEST(close_leaves_nothing_behind_and_sends_nothing)
+static void close_leaves_nothing_behind_and_sends_nothing(void **state)
 {
+    (void)state;
     struct host host;
     prepare();
     open_writer(&host);
@@ -530,8 +540,9 @@ static void end_commit(struct host *host, uint32_t files)
     assert_int_equal(host->counts[SINK_EFFECT_COMMIT_RETURNED], 1);
 }
 
-UNIT_TEST(a_commit_loads_its_files_and_then_deletes_them)
+static void a_commit_loads_its_files_and_then_deletes_them(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -564,8 +575,9 @@ UNIT_TEST(a_commit_loads_its_files_and_then_deletes_them)
 
 /* Goal: section 6.4: only DONE is an end, and all else is attached to. Method: each way that a job may be
  * found by the first look-up, and whether the next request is for the same id. */
-UNIT_TEST(a_job_that_is_there_is_attached_to)
+static void a_job_that_is_there_is_attached_to(void **state)
 {
+    (void)state;
     static const enum found running[] = {
         FOUND_RUNNING, FOUND_RUNNING_WITH_ERROR, FOUND_PENDING, FOUND_WITHOUT_STATUS};
     for (size_t i = 0; i < ARRAY_COUNT(running); i++) {
@@ -585,8 +597,9 @@ UNIT_TEST(a_job_that_is_there_is_attached_to)
     }
 }
 
-UNIT_TEST(a_job_that_is_done_is_not_run_again)
+static void a_job_that_is_done_is_not_run_again(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -598,8 +611,9 @@ UNIT_TEST(a_job_that_is_done_is_not_run_again)
 }
 
 /* Goal: an id that failed is not used again, and five more may be (BQJ-06). */
-UNIT_TEST(a_failed_id_gives_way_to_the_next)
+static void a_failed_id_gives_way_to_the_next(void **state)
 {
+    (void)state;
     static const char *const ends[] = {"-r1", "-r2", "-r3", "-r4", "-r5", "-r6", "-r7"};
     struct host host;
     struct commit commit;
@@ -625,8 +639,9 @@ UNIT_TEST(a_failed_id_gives_way_to_the_next)
 }
 
 /* Goal: FL05: after 409 the job that is there is judged like any other. */
-UNIT_TEST(a_duplicate_is_looked_at_and_judged)
+static void a_duplicate_is_looked_at_and_judged(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -650,8 +665,9 @@ UNIT_TEST(a_duplicate_is_looked_at_and_judged)
 
 /* Goal: FL08: whatever goes wrong ends the commit with what it was, and deletes nothing. Method: each
  * request in turn is refused. */
-UNIT_TEST(any_other_error_ends_the_commit_and_deletes_nothing)
+static void any_other_error_ends_the_commit_and_deletes_nothing(void **state)
 {
+    (void)state;
     for (uint32_t at = 0; at < 5; at++) {
         struct host host;
         struct commit commit;
@@ -686,8 +702,9 @@ UNIT_TEST(any_other_error_ends_the_commit_and_deletes_nothing)
     }
 }
 
-UNIT_TEST(a_job_that_fails_ends_the_commit)
+static void a_job_that_fails_ends_the_commit(void **state)
 {
+    (void)state;
     for (uint32_t vanishes = 0; vanishes < 2; vanishes++) {
         struct host host;
         struct commit commit;
@@ -708,8 +725,9 @@ UNIT_TEST(a_job_that_fails_ends_the_commit)
 }
 
 /* Goal: FL27: the rows are in their table, whatever becomes of the files. */
-UNIT_TEST(an_error_of_the_clean_up_does_not_fail_the_commit)
+static void an_error_of_the_clean_up_does_not_fail_the_commit(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -724,8 +742,9 @@ UNIT_TEST(an_error_of_the_clean_up_does_not_fail_the_commit)
 
 /* Goal: FL04: without a location a job outside US is not found; a configured one is used as it is, and one
  * that was asked for is not asked for again (M35). */
-UNIT_TEST(a_dataset_is_asked_once_where_it_is)
+static void a_dataset_is_asked_once_where_it_is(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -758,8 +777,9 @@ static uint32_t schema_of_load(struct host *host)
 }
 
 /* Goal: FL21: 409 may mean someone else's table: it is read again. */
-UNIT_TEST(a_table_that_was_created_is_read_again)
+static void a_table_that_was_created_is_read_again(void **state)
 {
+    (void)state;
     for (uint32_t raced = 0; raced < 2; raced++) {
         struct host host;
         struct commit commit;
@@ -778,8 +798,9 @@ UNIT_TEST(a_table_that_was_created_is_read_again)
     }
 }
 
-UNIT_TEST(a_table_that_must_not_be_created_is_missed)
+static void a_table_that_must_not_be_created_is_missed(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -791,8 +812,9 @@ UNIT_TEST(a_table_that_must_not_be_created_is_missed)
 }
 
 /* Goal: FL33: a rate limit of creations says to try again. */
-UNIT_TEST(a_creation_is_tried_again)
+static void a_creation_is_tried_again(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -812,8 +834,9 @@ UNIT_TEST(a_creation_is_tried_again)
 
 /* Goal: FL23: a table that may not be changed keeps its columns, and it is told once that staged ones are
  * dropped. FL22: the next commit looks at it again. */
-UNIT_TEST(a_table_that_may_not_be_changed_keeps_its_columns)
+static void a_table_that_may_not_be_changed_keeps_its_columns(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -837,8 +860,9 @@ UNIT_TEST(a_table_that_may_not_be_changed_keeps_its_columns)
 
 /* Goal: FL20: a column that is new is given to the table before the load, on condition that nobody else changed
  * it; who loses that race reads it again. */
-UNIT_TEST(a_table_is_given_its_columns_first)
+static void a_table_is_given_its_columns_first(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -861,8 +885,9 @@ UNIT_TEST(a_table_is_given_its_columns_first)
     host_fini(&host);
 }
 
-UNIT_TEST(a_table_that_is_replaced_gets_the_serializer_s_schema)
+static void a_table_that_is_replaced_gets_the_serializer_s_schema(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -877,8 +902,9 @@ UNIT_TEST(a_table_that_is_replaced_gets_the_serializer_s_schema)
 /* --- overflow ---------------------------------------------------------------------------------- */
 
 /* Goal: a copy begins when both loads are DONE, and its tables and files are deleted behind it. */
-UNIT_TEST(overflow_goes_through_tables_that_are_dropped_behind_it)
+static void overflow_goes_through_tables_that_are_dropped_behind_it(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -915,8 +941,9 @@ UNIT_TEST(overflow_goes_through_tables_that_are_dropped_behind_it)
 
 /* Goal: FL25: without list inference a repeated column of Parquet is loaded empty (M34). FL29: columns are added
  * by the load into the table, never by one into a temporary table beside others. */
-UNIT_TEST(a_load_says_what_its_files_need)
+static void a_load_says_what_its_files_need(void **state)
 {
+    (void)state;
     for (uint32_t overflow = 0; overflow < 2; overflow++) {
         struct host host;
         struct commit commit = {0};
@@ -942,8 +969,9 @@ UNIT_TEST(a_load_says_what_its_files_need)
 }
 
 /* Goal: M34: Parquet files whose table has a JSON column by now are loaded without it, Avro ones with it. */
-UNIT_TEST(a_load_of_parquet_names_no_column_of_json)
+static void a_load_of_parquet_names_no_column_of_json(void **state)
 {
+    (void)state;
     static const uint8_t formats[] = {BIGQUERY_PARQUET, BIGQUERY_AVRO};
     for (size_t i = 0; i < ARRAY_COUNT(formats); i++) {
         struct host host;
@@ -971,8 +999,9 @@ UNIT_TEST(a_load_of_parquet_names_no_column_of_json)
 }
 
 /* Goal: BQJ-10: each disposition is the load's, and only one that keeps columns beside rows asks for others. */
-UNIT_TEST(a_load_has_the_configured_disposition)
+static void a_load_has_the_configured_disposition(void **state)
 {
+    (void)state;
     static const struct {
         enum bigquery_write_disposition write;
         uint32_t updates;
@@ -1003,8 +1032,9 @@ UNIT_TEST(a_load_has_the_configured_disposition)
 
 /* Goal: M32, M34: what a copy gathers is alike: the temporary table of Parquet files is given its column of JSON
  * before its load, which keeps it; not when that load is found. Method: two formats replace a table. */
-UNIT_TEST(a_temporary_table_has_the_columns_that_its_load_cannot_name)
+static void a_temporary_table_has_the_columns_that_its_load_cannot_name(void **state)
 {
+    (void)state;
     for (uint32_t found = 0; found < 2; found++) {
         struct host host;
         struct commit commit = {0};
@@ -1047,8 +1077,9 @@ UNIT_TEST(a_temporary_table_has_the_columns_that_its_load_cannot_name)
 }
 
 /* Goal: FL28, FL30: what is wrong with a commit is found before anything is asked. */
-UNIT_TEST(a_commit_that_cannot_be_planned_asks_nothing)
+static void a_commit_that_cannot_be_planned_asks_nothing(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit = {0};
     prepare();
@@ -1066,8 +1097,9 @@ UNIT_TEST(a_commit_that_cannot_be_planned_asks_nothing)
     host_fini(&host);
 }
 
-UNIT_TEST(a_close_in_the_middle_cancels_what_is_open)
+static void a_close_in_the_middle_cancels_what_is_open(void **state)
 {
+    (void)state;
     struct host host;
     struct commit commit;
     prepare();
@@ -1086,8 +1118,9 @@ UNIT_TEST(a_close_in_the_middle_cancels_what_is_open)
 /* --- frames and options ------------------------------------------------------------------------ */
 
 /* Goal: FL18: a file has the format that it was staged in; those of version 2 had one. */
-UNIT_TEST(older_files_are_avro_and_the_oldest_are_refused)
+static void older_files_are_avro_and_the_oldest_are_refused(void **state)
 {
+    (void)state;
     struct commit commit = {0};
     struct staged_file file;
     add_file(&commit, FOLDER "a", BIGQUERY_PARQUET, 7);
@@ -1128,8 +1161,9 @@ static void assert_validated(const char *complaint_or_null)
     }
 }
 
-UNIT_TEST(a_streaming_job_must_fit)
+static void a_streaming_job_must_fit(void **state)
 {
+    (void)state;
     prepare();
     user.job.checkpoint_interval = MINUTES(2);
     assert_validated(NULL);
@@ -1161,8 +1195,9 @@ UNIT_TEST(a_streaming_job_must_fit)
     assert_validated("runtime mode: automatic; it must be set to streaming or to batch");
 }
 
-UNIT_TEST(options_must_fit)
+static void options_must_fit(void **state)
 {
+    (void)state;
     prepare();
     user.job.checkpoint_interval = MINUTES(2);
     user.options[FILE_LOADS_OPTION_STAGING_PATH].text = BYTES_LITERAL("s3://bucket");
@@ -1179,8 +1214,9 @@ UNIT_TEST(options_must_fit)
 
 /* Goal: an upload goes on where the service says, and ends the job when that is nowhere new. Method: less than
  * a chunk is kept; then nothing more, or more than was sent. */
-UNIT_TEST(a_large_file_is_uploaded_in_chunks)
+static void a_large_file_is_uploaded_in_chunks(void **state)
 {
+    (void)state;
     static const int64_t wrong[] = {10, 27, -1};
     for (size_t i = 0; i < ARRAY_COUNT(wrong); i++) {
         struct host host;
@@ -1208,8 +1244,9 @@ UNIT_TEST(a_large_file_is_uploaded_in_chunks)
     }
 }
 
-UNIT_TEST(a_committable_of_version_3_keeps_the_old_names)
+static void a_committable_of_version_3_keeps_the_old_names(void **state)
 {
+    (void)state;
     for (uint8_t version = 3; version <= 4; version++) {
         uint8_t data[256];
         struct staged_file read;
@@ -1227,3 +1264,42 @@ UNIT_TEST(a_committable_of_version_3_keeps_the_old_names)
         assert_int_equal(read.format, BIGQUERY_PARQUET);
     }
 }
+
+TEST_MAIN(file_loads,
+          TEST(rows_of_an_interval_become_one_file),
+          TEST(each_interval_has_names_of_its_own),
+          TEST(nothing_written_is_no_file),
+          TEST(a_full_file_is_stored_before_more_is_taken),
+          TEST(an_error_of_storage_fails_the_writer),
+          TEST(rows_that_are_none_go_to_the_policy),
+          TEST(another_schema_begins_another_file),
+          TEST(json_is_staged_as_avro_whatever_was_asked_for),
+          TEST(the_end_of_input_says_which_checkpoint_its_files_are_of),
+          TEST(close_leaves_nothing_behind_and_sends_nothing),
+          TEST(a_commit_loads_its_files_and_then_deletes_them),
+          TEST(a_job_that_is_there_is_attached_to),
+          TEST(a_job_that_is_done_is_not_run_again),
+          TEST(a_failed_id_gives_way_to_the_next),
+          TEST(a_duplicate_is_looked_at_and_judged),
+          TEST(any_other_error_ends_the_commit_and_deletes_nothing),
+          TEST(a_job_that_fails_ends_the_commit),
+          TEST(an_error_of_the_clean_up_does_not_fail_the_commit),
+          TEST(a_dataset_is_asked_once_where_it_is),
+          TEST(a_table_that_was_created_is_read_again),
+          TEST(a_table_that_must_not_be_created_is_missed),
+          TEST(a_creation_is_tried_again),
+          TEST(a_table_that_may_not_be_changed_keeps_its_columns),
+          TEST(a_table_is_given_its_columns_first),
+          TEST(a_table_that_is_replaced_gets_the_serializer_s_schema),
+          TEST(overflow_goes_through_tables_that_are_dropped_behind_it),
+          TEST(a_load_says_what_its_files_need),
+          TEST(a_load_of_parquet_names_no_column_of_json),
+          TEST(a_load_has_the_configured_disposition),
+          TEST(a_temporary_table_has_the_columns_that_its_load_cannot_name),
+          TEST(a_commit_that_cannot_be_planned_asks_nothing),
+          TEST(a_close_in_the_middle_cancels_what_is_open),
+          TEST(older_files_are_avro_and_the_oldest_are_refused),
+          TEST(a_streaming_job_must_fit),
+          TEST(options_must_fit),
+          TEST(a_large_file_is_uploaded_in_chunks),
+          TEST(a_committable_of_version_3_keeps_the_old_names))

@@ -154,8 +154,9 @@ static void draw_files(uint64_t *state)
 
 /* Goal: the jobs of a commit are found again by whoever plans it anew (ADR-0018). Method: plans of the
  * same files in 20 orders, 300 times. */
-UNIT_TEST(a_plan_is_the_same_bytes_whatever_the_order)
+static void a_plan_is_the_same_bytes_whatever_the_order(void **state)
 {
+    (void)state;
     static uint8_t first[1 << 16];
     static uint8_t other[1 << 16];
     uint64_t numbers = 1;
@@ -212,8 +213,9 @@ assert_job_is_sound(const struct plan *plan, uint32_t index, const struct plan_c
 
 /* Goal: every file and every temporary table is read by one job and no more, behind the job that fills it;
  * ids and targets are told apart. Method: 500 plans. */
-UNIT_TEST(each_file_reaches_its_table_by_one_way)
+static void each_file_reaches_its_table_by_one_way(void **state)
 {
+    (void)state;
     uint64_t numbers = 2;
     for (uint32_t round = 0; round < 500; round++) {
         draw_files(&numbers);
@@ -234,8 +236,9 @@ UNIT_TEST(each_file_reaches_its_table_by_one_way)
 
 /* Goal: rows of a table become readable by one job, but for an append of two formats that needs no
  * temporary table (section 6.2). Method: count the jobs into each table over 500 plans. */
-UNIT_TEST(one_job_makes_a_table_s_rows_readable)
+static void one_job_makes_a_table_s_rows_readable(void **state)
 {
+    (void)state;
     uint64_t numbers = 3;
     for (uint32_t round = 0; round < 500; round++) {
         draw_files(&numbers);
@@ -258,8 +261,9 @@ UNIT_TEST(one_job_makes_a_table_s_rows_readable)
     }
 }
 
-UNIT_TEST(files_that_fit_go_straight_into_their_table)
+static void files_that_fit_go_straight_into_their_table(void **state)
 {
+    (void)state;
     reset();
     add_files(T1, BIGQUERY_AVRO, 3);
     struct plan plan = make(&defaults);
@@ -273,8 +277,9 @@ UNIT_TEST(files_that_fit_go_straight_into_their_table)
     end(&plan);
 }
 
-UNIT_TEST(a_batch_job_s_names_hold_no_checkpoint)
+static void a_batch_job_s_names_hold_no_checkpoint(void **state)
 {
+    (void)state;
     reset();
     old_names = true;
     add_file(T1, BIGQUERY_AVRO)->checkpoint = 0;
@@ -293,8 +298,9 @@ UNIT_TEST(a_batch_job_s_names_hold_no_checkpoint)
     end(&plan);
 }
 
-UNIT_TEST(overflow_of_two_formats_fills_tables_of_different_names)
+static void overflow_of_two_formats_fills_tables_of_different_names(void **state)
 {
+    (void)state;
     reset();
     old_names = true;
     add_files(T1, BIGQUERY_AVRO, 2);
@@ -315,8 +321,9 @@ UNIT_TEST(overflow_of_two_formats_fills_tables_of_different_names)
 }
 
 /* Goal: what two formats would erase of each other goes through temporary tables (#72, 02321f0d). */
-UNIT_TEST(replaced_rows_of_two_formats_go_through_temporary_tables)
+static void replaced_rows_of_two_formats_go_through_temporary_tables(void **state)
 {
+    (void)state;
     for (uint8_t i = 0; i < 3; i++) {
         static const uint8_t writes[] = {
             BIGQUERY_WRITE_APPEND, BIGQUERY_WRITE_TRUNCATE, BIGQUERY_WRITE_TRUNCATE_DATA};
@@ -333,8 +340,9 @@ UNIT_TEST(replaced_rows_of_two_formats_go_through_temporary_tables)
     }
 }
 
-UNIT_TEST(kept_schemas_need_a_query_behind_the_copy)
+static void kept_schemas_need_a_query_behind_the_copy(void **state)
 {
+    (void)state;
     reset();
     old_names = true;
     add_files(T1, BIGQUERY_AVRO, 2);
@@ -359,8 +367,9 @@ UNIT_TEST(kept_schemas_need_a_query_behind_the_copy)
 
 /* Goal: more tables than a copy takes are gathered level by level, and one that is left alone is carried
  * up. Method: seven leaves, three to a copy: 3 + 3 + 1 at the first level. */
-UNIT_TEST(copies_are_gathered_in_levels)
+static void copies_are_gathered_in_levels(void **state)
 {
+    (void)state;
     reset();
     old_names = true;
     add_files(T1, BIGQUERY_AVRO, 7);
@@ -383,8 +392,9 @@ UNIT_TEST(copies_are_gathered_in_levels)
     end(&plan);
 }
 
-UNIT_TEST(a_load_holds_no_more_bytes_than_it_may)
+static void a_load_holds_no_more_bytes_than_it_may(void **state)
 {
+    (void)state;
     reset();
     add_files(T1, BIGQUERY_AVRO, 4);
     files[0].bytes = 300;
@@ -408,8 +418,9 @@ static void assert_refused(const struct plan_config *config, const char *text)
     byte_writer_init(&message, message_memory, sizeof(message_memory));
 }
 
-UNIT_TEST(what_a_commit_may_not_mix_is_refused)
+static void what_a_commit_may_not_mix_is_refused(void **state)
 {
+    (void)state;
     reset();
     add_files(T1, BIGQUERY_AVRO, 3);
     files[2].checkpoint = 8;
@@ -422,8 +433,9 @@ UNIT_TEST(what_a_commit_may_not_mix_is_refused)
     assert_refused(&defaults, "a commit has one file twice: gs://b/f100");
 }
 
-UNIT_TEST(more_jobs_than_a_commit_may_have_are_refused)
+static void more_jobs_than_a_commit_may_have_are_refused(void **state)
 {
+    (void)state;
     reset();
     add_files(T1, BIGQUERY_AVRO, 5);
     struct plan_config config = defaults;
@@ -440,8 +452,9 @@ UNIT_TEST(more_jobs_than_a_commit_may_have_are_refused)
 }
 
 /* Goal: without memory a plan fails and keeps nothing. Method: each allocation fails in turn. */
-UNIT_TEST(a_plan_without_memory_keeps_none)
+static void a_plan_without_memory_keeps_none(void **state)
 {
+    (void)state;
     reset();
     add_files(T1, BIGQUERY_AVRO, 12);
     struct plan_config config = defaults;
@@ -459,8 +472,9 @@ UNIT_TEST(a_plan_without_memory_keeps_none)
     }
 }
 
-UNIT_TEST(a_copy_is_named_after_its_files_and_not_their_dataset)
+static void a_copy_is_named_after_its_files_and_not_their_dataset(void **state)
 {
+    (void)state;
     reset();
     add_files(T1, BIGQUERY_AVRO, 2);
     struct plan_config config = defaults;
@@ -476,3 +490,19 @@ UNIT_TEST(a_copy_is_named_after_its_files_and_not_their_dataset)
     plan_release(&moved);
     end(&other);
 }
+
+TEST_MAIN(plan,
+          TEST(a_plan_is_the_same_bytes_whatever_the_order),
+          TEST(each_file_reaches_its_table_by_one_way),
+          TEST(one_job_makes_a_table_s_rows_readable),
+          TEST(files_that_fit_go_straight_into_their_table),
+          TEST(a_batch_job_s_names_hold_no_checkpoint),
+          TEST(overflow_of_two_formats_fills_tables_of_different_names),
+          TEST(replaced_rows_of_two_formats_go_through_temporary_tables),
+          TEST(kept_schemas_need_a_query_behind_the_copy),
+          TEST(copies_are_gathered_in_levels),
+          TEST(a_load_holds_no_more_bytes_than_it_may),
+          TEST(what_a_commit_may_not_mix_is_refused),
+          TEST(more_jobs_than_a_commit_may_have_are_refused),
+          TEST(a_plan_without_memory_keeps_none),
+          TEST(a_copy_is_named_after_its_files_and_not_their_dataset))

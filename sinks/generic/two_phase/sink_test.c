@@ -53,8 +53,9 @@ static void find_orphan(struct host *host, const struct generic_user *user)
         host, last(host, &database_recover_method), &(struct database_recover_response){{xids, 2}});
 }
 
-UNIT_TEST(a_later_barrier_aborts_what_a_zombie_prepared)
+static void a_later_barrier_aborts_what_a_zombie_prepared(void **state)
 {
+    (void)state;
     struct host host;
     struct generic_user user;
     generic_user_init(&user, &database_two_phase);
@@ -73,8 +74,9 @@ UNIT_TEST(a_later_barrier_aborts_what_a_zombie_prepared)
     host_fini(&host);
 }
 
-UNIT_TEST(a_heuristically_committed_orphan_fails_the_job)
+static void a_heuristically_committed_orphan_fails_the_job(void **state)
 {
+    (void)state;
     struct host host;
     struct generic_user user;
     generic_user_init(&user, &database_two_phase);
@@ -85,8 +87,9 @@ UNIT_TEST(a_heuristically_committed_orphan_fails_the_job)
     host_fini(&host);
 }
 
-UNIT_TEST(init_producer_id_is_retried_under_a_new_id)
+static void init_producer_id_is_retried_under_a_new_id(void **state)
 {
+    (void)state;
     struct host host;
     struct generic_user user;
     generic_user_init(&user, &broker_two_phase);
@@ -105,8 +108,9 @@ UNIT_TEST(init_producer_id_is_retried_under_a_new_id)
 }
 
 /* The final file exists, but is shorter than the committable says. */
-UNIT_TEST(a_loss_is_reported_with_its_extent_or_skipped)
+static void a_loss_is_reported_with_its_extent_or_skipped(void **state)
 {
+    (void)state;
     uint8_t memory[TWO_PHASE_FRAME_MAX];
     struct byte_writer frame;
     byte_writer_init(&frame, memory, sizeof(memory));
@@ -135,8 +139,9 @@ UNIT_TEST(a_loss_is_reported_with_its_extent_or_skipped)
 }
 
 /* Such a prefix would hide the final files from their readers. */
-UNIT_TEST(a_hiding_prefix_is_refused)
+static void a_hiding_prefix_is_refused(void **state)
 {
+    (void)state;
     static const char *const prefixes[] = {"fine", "", ".a", "_a", "a/b"};
     for (size_t i = 0; i < ARRAY_COUNT(prefixes); i++) {
         struct generic_user user;
@@ -149,3 +154,10 @@ UNIT_TEST(a_hiding_prefix_is_refused)
                          i == 0 ? ERR_OK : ERR_INVALID);
     }
 }
+
+TEST_MAIN(two_phase,
+          TEST(a_later_barrier_aborts_what_a_zombie_prepared),
+          TEST(a_heuristically_committed_orphan_fails_the_job),
+          TEST(init_producer_id_is_retried_under_a_new_id),
+          TEST(a_loss_is_reported_with_its_extent_or_skipped),
+          TEST(a_hiding_prefix_is_refused))

@@ -8,8 +8,9 @@
 
 #define PREFIX BYTES_LITERAL("tx-")
 
-UNIT_TEST(only_our_own_names_parse)
+static void only_our_own_names_parse(void **state)
 {
+    (void)state;
     static const char *const foreign[] = {
         "",
         "tx",
@@ -46,8 +47,9 @@ static void assert_damage_is_refused(const struct byte_writer *frame)
 }
 
 /* Seeded ids of every magnitude, with the longest prefix. */
-UNIT_TEST(frames_round_trip_and_refuse_damage)
+static void frames_round_trip_and_refuse_damage(void **state)
 {
+    (void)state;
     static const uint8_t longest[TWO_PHASE_PREFIX_MAX] = {'p'};
     const struct bytes prefix = {longest, sizeof(longest)};
     for (uint64_t seed = 0; seed < 128; seed++) {
@@ -107,8 +109,9 @@ rulings(const uint32_t parallelism[2], struct two_phase_id found, enum two_phase
     return count;
 }
 
-UNIT_TEST(exactly_one_subtask_aborts_each_leftover)
+static void exactly_one_subtask_aborts_each_leftover(void **state)
 {
+    (void)state;
     for (uint32_t i = 0; i < 4 * 4 * 6; i++) {
         const uint32_t scale[] = {1 + i % 4, 1 + i / 4 % 4};
         const uint32_t subtask = i / 16;
@@ -128,3 +131,8 @@ UNIT_TEST(exactly_one_subtask_aborts_each_leftover)
         assert_int_equal(rulings(scale, of_other_submission, TWO_PHASE_ABORT_IF_CURRENT), 1);
     }
 }
+
+TEST_MAIN(two_phase_state,
+          TEST(only_our_own_names_parse),
+          TEST(frames_round_trip_and_refuse_damage),
+          TEST(exactly_one_subtask_aborts_each_leftover))

@@ -33,8 +33,9 @@ static struct bytes encode(struct text_pool *pool, struct bytes content, const c
     return problem != NULL ? bytes_of_text(problem) : message;
 }
 
-UNIT_TEST(a_recursive_type_is_encoded)
+static void a_recursive_type_is_encoded(void **state)
 {
+    (void)state;
     struct text_pool pool = {0};
     assert_bytes_equal(encode(&pool, AVRO, SAMPLE), BYTES_LITERAL("\xac\x02\x02\x02\x00"));
     assert_bytes_equal(encode(&pool, AVRO, "{\"next\":{\"a.R\":{\"n\":1}},\"n\":150}"),
@@ -44,8 +45,9 @@ UNIT_TEST(a_recursive_type_is_encoded)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_decimal_is_a_number_or_the_bytes_of_avros_json)
+static void a_decimal_is_a_number_or_the_bytes_of_avros_json(void **state)
 {
+    (void)state;
     const struct bytes type = BYTES_LITERAL(
         "{\"type\":\"bytes\",\"logicalType\":\"decimal\",\"precision\":6,\"scale\":1}");
     struct text_pool pool = {0};
@@ -56,8 +58,9 @@ UNIT_TEST(a_decimal_is_a_number_or_the_bytes_of_avros_json)
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(numbers_and_times_may_be_written_as_text)
+static void numbers_and_times_may_be_written_as_text(void **state)
 {
+    (void)state;
     const struct bytes nanos =
         BYTES_LITERAL("{\"type\":\"long\",\"logicalType\":\"timestamp-nanos\"}");
     /* message R { optional double d = 1; optional uint32 u = 2; } */
@@ -82,8 +85,9 @@ static void expect_problem(struct bytes content, const char *const sample_and_pr
     text_pool_fini(&pool);
 }
 
-UNIT_TEST(a_value_that_does_not_fit_is_named)
+static void a_value_that_does_not_fit_is_named(void **state)
 {
+    (void)state;
     static const char *const mistakes[][2] = {
         {"{}", "$.n is missing"},
         {"{\"n\":1.5}", "$.n is 1.5"},
@@ -98,8 +102,9 @@ UNIT_TEST(a_value_that_does_not_fit_is_named)
     }
 }
 
-UNIT_TEST(a_bad_schema_is_explained)
+static void a_bad_schema_is_explained(void **state)
 {
+    (void)state;
     static const char *const mistakes[][3] = {
         {"syntax = \"proto3\";", "{}", "--descriptor_set_out"},
         {"{\"type\":\n\"int\";}", "1", "line 2"},
@@ -114,8 +119,9 @@ UNIT_TEST(a_bad_schema_is_explained)
     }
 }
 
-UNIT_TEST(a_damaged_schema_gives_a_message_or_one_line)
+static void a_damaged_schema_gives_a_message_or_one_line(void **state)
 {
+    (void)state;
     for (uint64_t seed = 1; seed <= 4000; seed++) {
         struct text_pool pool = {0};
         struct bytes content = seed % 2 == 0 ? AVRO : PROTOBUF;
@@ -126,3 +132,11 @@ UNIT_TEST(a_damaged_schema_gives_a_message_or_one_line)
         text_pool_fini(&pool);
     }
 }
+
+TEST_MAIN(message_schema,
+          TEST(a_recursive_type_is_encoded),
+          TEST(a_decimal_is_a_number_or_the_bytes_of_avros_json),
+          TEST(numbers_and_times_may_be_written_as_text),
+          TEST(a_value_that_does_not_fit_is_named),
+          TEST(a_bad_schema_is_explained),
+          TEST(a_damaged_schema_gives_a_message_or_one_line))

@@ -51,8 +51,9 @@ static const char *problem_of(struct text_pool *texts, enum file_kind kind, stru
     return file.problem_or_null == NULL ? "" : file.problem_or_null;
 }
 
-UNIT_TEST(settings_are_read_with_googles_defaults)
+static void settings_are_read_with_googles_defaults(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct document file = {.texts = &texts, .path = "f"};
     const struct described *all =
@@ -85,8 +86,9 @@ static struct described queue_of(struct text_pool *texts, const char *url, const
     return queue;
 }
 
-UNIT_TEST(a_queue_overrides_the_parts_of_a_url)
+static void a_queue_overrides_the_parts_of_a_url(void **state)
 {
+    (void)state;
     static const char *const cases[][3] = {
         {"/a?b", "{host: h}", "https://h/a?b"},
         {"/a?b", "{pathOverride: {path: /c}, port: 81}", "/c?b"},
@@ -107,8 +109,9 @@ UNIT_TEST(a_queue_overrides_the_parts_of_a_url)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(each_version_and_kind_of_queue_is_read)
+static void each_version_and_kind_of_queue_is_read(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct described queue = queue_of(
         &texts,
@@ -131,8 +134,9 @@ UNIT_TEST(each_version_and_kind_of_queue_is_read)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(one_subscription_of_a_list_keeps_its_own_problem)
+static void one_subscription_of_a_list_keeps_its_own_problem(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct document file = {.texts = &texts, .path = "f"};
     const struct described *all = described_subscriptions(
@@ -149,8 +153,9 @@ UNIT_TEST(one_subscription_of_a_list_keeps_its_own_problem)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(an_unknown_setting_is_refused_and_a_transform_is_a_question)
+static void an_unknown_setting_is_refused_and_a_transform_is_a_question(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct document file = {.texts = &texts, .path = "f"};
     const struct described *source = described_subscriptions(
@@ -166,8 +171,9 @@ UNIT_TEST(an_unknown_setting_is_refused_and_a_transform_is_a_question)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(app_engines_queue_yaml_keeps_its_limits)
+static void app_engines_queue_yaml_keeps_its_limits(void **state)
 {
+    (void)state;
 #define TWO                                                                                        \
     "total_storage_limit: 1G\nqueue:\n- {name: a, mode: pull}\n- name: b\n  rate: 30/m\n  "        \
     "bucket_size: 7\n  max_concurrent_requests: 2\n  target: w\n  retry_parameters: "              \
@@ -208,8 +214,9 @@ UNIT_TEST(app_engines_queue_yaml_keeps_its_limits)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(only_a_whole_task_gives_all_its_headers)
+static void only_a_whole_task_gives_all_its_headers(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     assert_false(
         queue_of(&texts, "/", "httpRequest: {oidcToken: {audience: a}}").queue.has_request);
@@ -221,8 +228,9 @@ UNIT_TEST(only_a_whole_task_gives_all_its_headers)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(terraforms_state_and_plan_are_read)
+static void terraforms_state_and_plan_are_read(void **state)
 {
+    (void)state;
     static const char *const files[] = {
         "{version: 4, resources: [{type: google_pubsub_topic, instances: [{attributes: {name: "
         "t}}]},"
@@ -241,8 +249,9 @@ UNIT_TEST(terraforms_state_and_plan_are_read)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(each_generation_of_function_is_read)
+static void each_generation_of_function_is_read(void **state)
 {
+    (void)state;
     static const struct {
         const char *text;
         uint64_t timeout_s;
@@ -272,8 +281,9 @@ UNIT_TEST(each_generation_of_function_is_read)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_setup_file_keeps_its_values)
+static void a_setup_file_keeps_its_values(void **state)
 {
+    (void)state;
     struct text_pool texts = {0};
     struct document file = {.texts = &texts, .path = "f"};
     const struct setup_file setup =
@@ -292,8 +302,9 @@ UNIT_TEST(a_setup_file_keeps_its_values)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_bad_entry_is_refused_with_its_place)
+static void a_bad_entry_is_refused_with_its_place(void **state)
 {
+    (void)state;
     static const struct {
         enum file_kind kind;
         const char *text;
@@ -349,8 +360,9 @@ UNIT_TEST(a_bad_entry_is_refused_with_its_place)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(a_damaged_file_is_read_or_refused_in_one_line)
+static void a_damaged_file_is_read_or_refused_in_one_line(void **state)
 {
+    (void)state;
     static const char *const files[] = {SUBSCRIPTION, QUEUE, SETUP, FUNCTION};
     for (uint64_t seed = 0; seed < 8000; seed++) {
         struct text_pool texts = {0};
@@ -365,3 +377,17 @@ UNIT_TEST(a_damaged_file_is_read_or_refused_in_one_line)
         text_pool_fini(&texts);
     }
 }
+
+TEST_MAIN(declared,
+          TEST(settings_are_read_with_googles_defaults),
+          TEST(a_queue_overrides_the_parts_of_a_url),
+          TEST(each_version_and_kind_of_queue_is_read),
+          TEST(one_subscription_of_a_list_keeps_its_own_problem),
+          TEST(an_unknown_setting_is_refused_and_a_transform_is_a_question),
+          TEST(app_engines_queue_yaml_keeps_its_limits),
+          TEST(only_a_whole_task_gives_all_its_headers),
+          TEST(terraforms_state_and_plan_are_read),
+          TEST(each_generation_of_function_is_read),
+          TEST(a_setup_file_keeps_its_values),
+          TEST(a_bad_entry_is_refused_with_its_place),
+          TEST(a_damaged_file_is_read_or_refused_in_one_line))

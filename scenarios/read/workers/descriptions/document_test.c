@@ -28,8 +28,9 @@ static void expect_start(const char *text, const char *start)
     }
 }
 
-UNIT_TEST(each_syntax_is_read_or_refused_with_its_place)
+static void each_syntax_is_read_or_refused_with_its_place(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"/* a */ {\"u\": \"http://h\", // b\n\"n\": [1.10,],}",
          "[{\"u\":\"http://h\",\"n\":[1.10]}]"},
@@ -49,8 +50,9 @@ UNIT_TEST(each_syntax_is_read_or_refused_with_its_place)
     text_pool_fini(&texts);
 }
 
-UNIT_TEST(marks_of_copying_are_named)
+static void marks_of_copying_are_named(void **state)
 {
+    (void)state;
     static const char *const cases[][2] = {
         {"```yaml\na: 1\n```\n", "; remove the lines that begin with ```"},
         {"a:\n\tb: 1\n", "; indent with spaces"},
@@ -110,8 +112,9 @@ static void emit_value(struct generator *generator, uint32_t depth)
 }
 
 /* Behind "---", the same text goes to the parser of YAML. */
-UNIT_TEST(comments_commas_and_the_parser_change_no_value)
+static void comments_commas_and_the_parser_change_no_value(void **state)
 {
+    (void)state;
     for (uint64_t seed = 1; seed <= 2000; seed++) {
         struct text_pool texts = {0};
         struct generator generator = {.state = seed << 32};
@@ -129,8 +132,9 @@ UNIT_TEST(comments_commas_and_the_parser_change_no_value)
     }
 }
 
-UNIT_TEST(googles_spellings_and_wrappers_give_one_resource)
+static void googles_spellings_and_wrappers_give_one_resource(void **state)
 {
+    (void)state;
     static const char queue[] = "{\"retryConfig\":{\"maxAttempts\":3},\"labels\":{\"a_b\":1}}";
     static const char *const cases[][2] = {
         {"retry_config: {max_attempts: 3}\nlabels: {a_b: 1}", queue},
@@ -170,8 +174,9 @@ static void expect_rows(const char *path, const char *text, const char *start)
     scenario_give_all(&memory);
 }
 
-UNIT_TEST(rows_in_yaml_are_not_taken_for_csv)
+static void rows_in_yaml_are_not_taken_for_csv(void **state)
 {
+    (void)state;
     expect_rows(
         "r.yml", "- id: 1\n- id: 2\n  tags: [{a: b}]\n", "{\"id\":2,\"tags\":[{\"a\":\"b\"}]}");
     expect_rows("-", "# two\nid: a\n---\nid: b\n", "{\"id\":\"b\"}");
@@ -181,8 +186,9 @@ UNIT_TEST(rows_in_yaml_are_not_taken_for_csv)
     expect_rows("r.csv", "note: a,id\nb,1\n", "{\"note: a\":\"b\",\"id\":\"1\"}");
 }
 
-UNIT_TEST(a_tables_schema_may_be_yaml_in_either_spelling)
+static void a_tables_schema_may_be_yaml_in_either_spelling(void **state)
 {
+    (void)state;
     struct scenario_store memory = {0};
     struct scenario_fault fault = {{0}};
     struct reader reader = {.fault = &fault, .memory = &memory};
@@ -197,8 +203,9 @@ UNIT_TEST(a_tables_schema_may_be_yaml_in_either_spelling)
 
 #define RECORD "{'type':'record','name':'R','fields':[{'name':'schema','type':'int'},]}"
 
-UNIT_TEST(an_avro_schema_may_have_comments_or_a_wrapper)
+static void an_avro_schema_may_have_comments_or_a_wrapper(void **state)
 {
+    (void)state;
     static const char *const files[] = {
         "/* licence */" RECORD,
         "definition: |\n  " RECORD "\ntype: AVRO\n",
@@ -220,3 +227,12 @@ UNIT_TEST(an_avro_schema_may_have_comments_or_a_wrapper)
     }
     text_pool_fini(&texts);
 }
+
+TEST_MAIN(document,
+          TEST(each_syntax_is_read_or_refused_with_its_place),
+          TEST(marks_of_copying_are_named),
+          TEST(comments_commas_and_the_parser_change_no_value),
+          TEST(googles_spellings_and_wrappers_give_one_resource),
+          TEST(rows_in_yaml_are_not_taken_for_csv),
+          TEST(a_tables_schema_may_be_yaml_in_either_spelling),
+          TEST(an_avro_schema_may_have_comments_or_a_wrapper))
