@@ -12,6 +12,7 @@ struct edge_watcher {
     void (*hear_ping)(void *context);
     /* The failure that a request for an access token meets, or NULL. */
     const struct failure *(*draw_token)(void *context);
+    nanos (*wall)(void *context); /* the services' clock, since 1970 */
 };
 
 #endif

@@ -37,6 +37,12 @@ static nanos time_of(void *context)
     return instance->worker->hosted->run.now;
 }
 
+static nanos wall_of(void *context)
+{
+    const struct instance *instance = context;
+    return clock_true_wall(time_of(context)) + instance->run.clock.wall_shift;
+}
+
 static void hear_ping(void *context)
 {
     const struct instance *instance = context;
@@ -47,7 +53,7 @@ static void hear_ping(void *context)
 
 void worker_network_update(struct instance *instance)
 {
-    static const struct edge_watcher watcher = {time_of, hear_ping, draw_token};
+    static const struct edge_watcher watcher = {time_of, hear_ping, draw_token, wall_of};
     if (instance->worker->terms.is_in_real_time) {
         return;
     }

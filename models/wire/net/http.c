@@ -15,6 +15,7 @@
 #include <strings.h>
 #include <sys/epoll.h>
 #include <sys/socket.h>
+#include <time.h>
 #include <unistd.h>
 
 #define CUT_BLOCK_SIZE 4096u
@@ -350,11 +351,25 @@ static ssize_t read_first_half(void *context, uint64_t position, char *place, si
     return (ssize_t)size;
 }
 
+/* The library would give the real time, and a client that stores the header would then never repeat a run. */
+static void add_date(const struct exchange *exchange, struct MHD_Response *response)
+{
+    const struct edge *edge = exchange->http->edge;
+    if (edge->watcher_or_null != NULL) {
+        const time_t seconds = (time_t)(edge->watcher_or_null->wall(edge->context) / NANOS_PER_S);
+        char date[sizeof("Thu, 01 Jan 2026 00:00:00 GMT")];
+        (void)strftime(
+            date, sizeof(date), "%a, %d %b %Y %H:%M:%S GMT", gmtime_r(&seconds, &(struct tm){0}));
+        (void)exchange->http->mhd.add_response_header(response, "Date", date);
+    }
+}
+
 static void add_headers(const struct exchange *exchange, struct MHD_Response *response)
 {
     const struct mhd *mhd = &exchange->http->mhd;
     struct text_pool texts = {0};
     const char *type = "application/json; charset=UTF-8";
+    add_date(exchange, response);
     for (struct bytes rest = buffer_bytes(&exchange->response_headers); rest.size > 0;) {
         struct bytes line = words_split(&rest, '\n');
         const char *name = text_copy(&texts, words_split(&line, ':'));

@@ -66,6 +66,11 @@ static nanos time_of(void *context)
     return op->hosted->run.now;
 }
 
+static nanos wall_of(void *context)
+{
+    return clock_true_wall(time_of(context));
+}
+
 static void hear_ping(void *context)
 {
     const struct hosted_operator *op = context;
@@ -76,7 +81,7 @@ static void hear_ping(void *context)
 
 void network_open(struct hosted_operator *op)
 {
-    static const struct edge_watcher watcher = {time_of, hear_ping, draw_token};
+    static const struct edge_watcher watcher = {time_of, hear_ping, draw_token, wall_of};
     endpoint_set_watcher(op->endpoint, &watcher);
     op->run.calls.allows_silence = true;
 }

@@ -100,7 +100,7 @@ static struct bytes headers_of(struct text_pool *texts, struct bytes response)
     const char *kept = "";
     struct bytes lines = http1_headers(response);
     for (struct bytes name = {0}, value = {0}; http1_next_header(&lines, &name, &value);) {
-        if (!words_equal(name, "Content-Length")) {
+        if (!words_equal(name, "Content-Length") && frame_find(name, "Sinkproof-") != 0) {
             kept = text_format(
                 texts, "%s%s: %s\n", kept, text_copy(texts, name), text_copy(texts, value));
         }
