@@ -107,7 +107,7 @@ static struct source_limit
 of_push(struct text_pool *texts, const struct worker *worker, enum delay_kind kind)
 {
     const struct described *settings = &worker->surroundings.pushed;
-    const bool is_event = worker->terms.source == FEED_FUNCTION;
+    const bool is_event = worker->terms.source == FEED_FUNCTION && !settings->subscription.is_own;
     const struct source_limit limit =
         earlier((struct source_limit){0}, of_expiration(settings, is_event));
     if (kind == DELAY_IDLE) {

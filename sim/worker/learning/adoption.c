@@ -143,7 +143,8 @@ void adoption_announce(const struct learning *learning)
     }
     source_lines_announce(learning);
     if (worker->terms.source == FEED_FUNCTION && !worker->terms.has_no_retries &&
-        !worker->surroundings.pushed.function.retries) {
+        !worker->surroundings.pushed.function.retries &&
+        !worker->surroundings.pushed.subscription.is_own) {
         lines_ask(learning,
                   (struct report_question){
                       .id = "function/retries",

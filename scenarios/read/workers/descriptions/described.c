@@ -61,7 +61,7 @@ read_push(struct document *file, const struct document_node *push, struct descri
     const struct document_node *unwrapped = document_get(file, push, "noWrapper");
     if (endpoint != NULL && (endpoint->kind != DOCUMENT_SCALAR || endpoint->text[0] != '\0')) {
         source->token_email = token == NULL ? "" : source->token_email;
-        source->subscription.is_plain_push =
+        source->subscription.is_plain_push = source->subscription.is_own =
             strstr(endpoint->text, "__GCP_CloudEventsMode") == NULL;
         if (!url_parse(file->texts, endpoint->text, &source->url)) {
             document_refuse(file, endpoint, "expected a URL");

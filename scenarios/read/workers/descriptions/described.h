@@ -42,7 +42,8 @@ struct described {
         const char *dead_letter_topic;
         struct pubsub_retry retry;
         nanos idle_max;     /* before it expires; 0: not given; TIME_NEVER: never */
-        bool is_plain_push; /* its endpoint is not Eventarc's */
+        bool is_own;        /* its endpoint is not Eventarc's, so its settings decide on retries */
+        bool is_plain_push; /* and that is no function, so it gets no headers of an event */
         bool is_ordered;
         bool is_exactly_once;
         bool is_unwrapped;
