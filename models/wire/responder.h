@@ -25,6 +25,10 @@ struct responder_request {
 #define RESPONDER_UNKNOWN_PROTOCOL                                                                 \
     "a connection was closed: it is not plaintext HTTP (TLS needs --tls)"
 
+/* The start of such data for a client that has broken off a TLS handshake. */
+#define RESPONDER_FAILED_HANDSHAKE                                                                 \
+    "a TLS handshake failed (does the client have a trust store of its own?)"
+
 #define RESPONDER_LATER 1u
 
 /* It gets the context of the edge. If it leaves the status 0, the request goes to the models. With the status

@@ -87,6 +87,7 @@ struct worker {
         const char *exception;         /* of that failure, to continue a sentence */
         const char *unserved_or_null;  /* a request that no model implements */
         const char *unreached_or_null; /* an address at which nothing is served */
+        struct report_question *lack_questions; /* of a trial run */
     } seen;
 };
 

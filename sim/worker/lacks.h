@@ -5,8 +5,8 @@
 
 #include "sim/worker/instance.h"
 
-/* Call both at the end of a run. The first remembers its lacks as usual ones. The second returns one that is
- * not usual, as a clause; or NULL. */
+/* Call both at the end of a run. The first remembers its lacks as usual ones, and makes a question of each, since
+ * the call may have been an effect or led to one. The second returns one that is not usual, as a clause; or NULL. */
 void lacks_keep(struct worker *worker);
 const char *lacks_find_new(struct worker *worker);
 

@@ -35,6 +35,9 @@ static void keep_lack(struct learning *learning)
 {
     const char *lack = worker_runs_lack(learning->worker);
     learning->lack_or_null = lack == NULL ? NULL : text_copy(learning->texts, bytes_of_text(lack));
+    learning->lack_questions = NULL;
+    questions_add_all(
+        learning->texts, &learning->lack_questions, learning->worker->seen.lack_questions);
 }
 
 static void try_anew(struct learning *learning)
@@ -165,7 +168,7 @@ enum status worker_learn(struct worker *worker, const struct worker_flags *flags
     worker->resources.is_learning = false;
     if (problem == NULL) {
         CHECK(learning.output_or_null != NULL);
-        api_meanings_adopt_keys(&learning);
+        api_meanings_judge_repeats(&learning);
         problem = trial_make_type(&learning, served_services[learning.output_or_null->service]);
     }
     if (worker->command.needs_real_time) {

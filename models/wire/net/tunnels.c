@@ -5,6 +5,7 @@
 #include "models/wire/net/draining.h"
 #include "models/wire/net/library.h"
 #include "models/wire/net/tls_state.h"
+#include "models/wire/responder.h"
 #include "sinks/base/list.h"
 
 #include <errno.h>
@@ -169,10 +170,7 @@ static bool shake_hands(struct edge *edge, struct tunnel *tunnel)
     if (result < 0 && !has_left) {
         char why[256];
         (void)snprintf(
-            why,
-            sizeof(why),
-            "a TLS handshake failed (does the client have a trust store of its own?): %s",
-            gnutls->strerror(result));
+            why, sizeof(why), RESPONDER_FAILED_HANDSHAKE ": %s", gnutls->strerror(result));
         edge_refused(edge, why);
     }
     return result == 0;

@@ -19,6 +19,7 @@ struct account *account_create(const struct reference *reference, struct holding
         .run = run,
         .is_stale = true,
         .lines = text_memory(&run->pool, (size_t)run->message_count + 1, sizeof(*account->lines)),
+        .repeats = text_memory(&run->pool, reference->kind_count, sizeof(struct copy *)),
         .readings =
             text_memory(&run->pool, reference->totals->measure_count, sizeof(*account->readings)),
         .verdicts =
@@ -69,6 +70,7 @@ const struct copy *account_successor(const struct account *account, const struct
 static void note_repeat(struct account *account, const struct copy *copy)
 {
     const struct effect *effect = copy->effect_or_null;
+    account->repeats[effect->kind->index] = copy;
     if (!names_list_resource(account->reference->flags.at_least_once, effect->kind->family->name)) {
         account->lines[copy->record].repeat_or_null = copy;
         account->lines[copy->record].repeat_count = final_state_count(copy, effect);

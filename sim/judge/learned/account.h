@@ -31,7 +31,9 @@ struct account {
     bool has_other_values;      /* than its samples, so only presence is judged */
     struct account_line *lines; /* by record */
     struct copy *unmarked;      /* as in struct final_state */
-    bool is_stale;              /* set when the run has changed */
+    const struct copy *
+        *repeats;  /* by kind: the last further copy, whatever the guarantee; or NULL */
+    bool is_stale; /* set when the run has changed */
     /* As of the last account_update; by measure. */
     struct tally_reading *readings;
     enum tally_verdict *verdicts;

@@ -34,6 +34,8 @@ struct reference_output {
         *family; /* the first of those that stand for each other, as shards do */
     bool has_siblings;
     bool is_ignored;
+    /* Of a family whose further copies the guarantee allows, but no reader can remove. */
+    const struct report_question *question_of_repeat_or_null;
 };
 
 enum field_rule {

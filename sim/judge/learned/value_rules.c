@@ -177,6 +177,41 @@ static bool is_sum_in_place(const struct measure *measure)
            (measure->kind == MEASURE_SUM && measure->is_added_up);
 }
 
+static void
+ask_about_repeat(struct violations to, const struct reference_output *family, const char *stored)
+{
+    struct report_question question = *family->question_of_repeat_or_null;
+    question.stored = stored;
+    violations_ask(to, question);
+}
+
+/* Rows that name no message can only be counted. */
+static void ask_about_repeats(struct violations to)
+{
+    struct text_pool *pool = violations_pool(to);
+    const struct account *account = to.account;
+    for (const struct effect_kind *kind = account->reference->kinds; kind != NULL;
+         kind = kind->next) {
+        const struct copy *repeat = account->repeats[kind->index];
+        if (repeat != NULL && kind->family->question_of_repeat_or_null != NULL) {
+            ask_about_repeat(to, kind->family, text_copy(pool, repeat->holding->parts.whole));
+        }
+    }
+    for (const struct measure *measure = account->reference->totals->measures; measure != NULL;
+         measure = measure->next) {
+        if (measure->kind == MEASURE_ROWS && account->verdicts[measure->index] == TALLY_EXCESS &&
+            measure->family->question_of_repeat_or_null != NULL) {
+            const struct tally_reading *reading = &account->readings[measure->index];
+            ask_about_repeat(to,
+                             measure->family,
+                             text_format(pool,
+                                         "%s rows, where these messages make %s without faults",
+                                         part_number_text(pool, reading->value),
+                                         part_number_text(pool, reading->most)));
+        }
+    }
+}
+
 void value_rules_judge(struct violations to)
 {
     const struct measure *excess = violations_first_total(to.account, TALLY_EXCESS);
@@ -203,5 +238,6 @@ void value_rules_judge(struct violations to)
             ask_about_total(to, measure);
         }
     }
+    ask_about_repeats(to);
     note_letters(to);
 }

@@ -1,6 +1,8 @@
 #include "sim/worker/apis/announcement.h"
 
 #include "models/wire/mail.h"
+#include "sim/guest/shim/google_hosts.h"
+#include "sim/judge/learned/reference.h"
 #include "sim/worker/learning/lines.h"
 
 static bool is_mail(const struct api_endpoint *endpoint)
@@ -20,9 +22,9 @@ static const char *meaning_of(const struct api_endpoint *endpoint)
                    ? "takes effect once for each idempotency key, within 24 hours"
                    : "takes effect each time; --setup can name its key, or say that it only reads";
     case API_REPLACES:
-        return "replaces what is at its URL";
+        return "replaces what is at its URL, or has the key that --setup names";
     case API_DELETES:
-        return "deletes what is at its URL";
+        return "deletes what is at its URL, or has the key that --setup names";
     case API_READS:
         return "only reads";
     case API_SEEMS_TO_READ:
@@ -37,24 +39,33 @@ static const char *meaning_of(const struct api_endpoint *endpoint)
     UNREACHABLE();
 }
 
+static const char *sign_of_read(const struct api_endpoint *endpoint)
+{
+    if (strncmp(endpoint->call, "GET ", strlen("GET ")) == 0) {
+        return "by its method, although it sends a message and its response shapes nothing";
+    }
+    return endpoint->is_tried ? "because its response shapes what the worker stores"
+           : google_hosts_contain(endpoint->table, strcspn(endpoint->table, "/"))
+               ? "because --setup responds in place of a model"
+               : "by its name";
+}
+
 struct report_question api_question_of_read(struct text_pool *texts,
                                             const struct api_endpoint *endpoint)
 {
     return (struct report_question){
         .id = text_format(
             texts, "only-reads/%s", mirror_plain_name(texts, bytes_of_text(endpoint->table))),
-        .text = text_format(
-            texts,
-            "%s may be a look-up, %s, so its calls were not judged. Does it only read?",
-            endpoint->call,
-            endpoint->shapes_results ? "because its response shapes what the worker stores"
-                                     : "by its name"),
+        .text =
+            text_format(texts,
+                        "%s may be a look-up, %s, so its calls were not judged. Does it only read?",
+                        endpoint->call,
+                        sign_of_read(endpoint)),
         .remedy = "give its entry in --setup `read: true`, or `read: false` if it has an effect"};
 }
 
 struct report_question api_question_of_repeat(struct text_pool *texts,
-                                              const struct api_endpoint *endpoint,
-                                              const char *row)
+                                              const struct api_endpoint *endpoint)
 {
     return (struct report_question){
         .id = text_format(
@@ -62,12 +73,37 @@ struct report_question api_question_of_repeat(struct text_pool *texts,
         .text = text_format(texts,
                             "After a fault, %s took effect twice for one message. May that happen?",
                             endpoint->call),
-        .stored = row,
         .remedy =
             is_mail(endpoint)
                 ? "if not, use an API for e-mail that has idempotency keys, since SMTP has none"
                 : "if not, send an idempotency key that follows from the message; if the call only "
                   "reads, give its entry in --setup `read: true`"};
+}
+
+/* The URL may also be that of a collection, as /samples/upsert is. */
+static void ask_about_shared_url(const struct learning *learning,
+                                 const struct api_endpoint *endpoint)
+{
+    const struct reference *reference = learning->worker->terms.reference_or_null;
+    const char *table = mirror_plain_name(learning->texts, bytes_of_text(endpoint->table));
+    bool is_shared = false;
+    for (uint32_t i = 0; reference != NULL && i < reference->sample_count; i++) {
+        for (const struct effect *at = reference->samples[i].effects; at != NULL; at = at->next) {
+            is_shared |= at->role == EFFECT_SHARED && strcmp(at->kind->family->name, table) == 0;
+        }
+    }
+    if (is_shared) {
+        lines_ask(
+            learning,
+            (struct report_question){
+                .id = text_format(learning->texts, "same-url/%s", table),
+                .text = text_format(learning->texts,
+                                    "%s has one URL for several messages, so its calls were not "
+                                    "judged. Does only the last one matter?",
+                                    endpoint->call),
+                .remedy = "if not, give its entry in --setup the `key` that tells its rows apart; "
+                          "if the messages are versions, give the samples a \"@key\""});
+    }
 }
 
 void api_announce(const struct learning *learning, const struct api_server *server)
@@ -86,6 +122,8 @@ void api_announce(const struct learning *learning, const struct api_server *serv
         }
         if (endpoint->role == API_SEEMS_TO_READ) {
             lines_ask(learning, api_question_of_read(learning->texts, endpoint));
+        } else if (endpoint->role == API_REPLACES || endpoint->role == API_DELETES) {
+            ask_about_shared_url(learning, endpoint);
         }
     }
 }

@@ -14,7 +14,6 @@ struct report_question api_question_of_read(struct text_pool *texts,
 
 /* For a call that took effect twice under at-least-once. No reader can remove that copy. */
 struct report_question api_question_of_repeat(struct text_pool *texts,
-                                              const struct api_endpoint *endpoint,
-                                              const char *row);
+                                              const struct api_endpoint *endpoint);
 
 #endif

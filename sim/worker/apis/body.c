@@ -4,6 +4,7 @@
 #include "models/wire/frames/protocol.h"
 #include "models/wire/json_bytes.h"
 #include "models/wire/rest/http_route.h"
+#include "models/wire/rest/http_upload.h"
 #include "sim/os/buffer.h"
 #include "sim/os/words.h"
 
@@ -170,6 +171,29 @@ static bool names(struct bytes content_type, const char *word)
     return frame_find(content_type, word) < content_type.size;
 }
 
+/* A client draws a new boundary for each try, so that must not be in the row. NULL if the body is malformed. */
+static const char *
+fields_of_parts(struct text_pool *texts, struct bytes content_type, struct bytes body)
+{
+    struct multipart parts;
+    if (!multipart_open(&parts, content_type, body)) {
+        return NULL;
+    }
+    json_t *fields = json_object();
+    struct bytes content = {0};
+    for (const uint8_t *start = parts.rest.data; multipart_next(&parts, &content);
+         start = parts.rest.data) {
+        const struct bytes headers = {start, (size_t)(content.data - start)};
+        struct bytes rest = frame_from(headers, frame_find(headers, " name=\""));
+        const char *name = words_skip(&rest, " name=\"")
+                               ? words_printable(texts, words_split(&rest, '"'))
+                               : "parts";
+        add_field(fields, name, json_of_bytes(texts, content), false);
+    }
+    const char *row = json_to_text(texts, fields);
+    return parts.is_closed ? row : NULL;
+}
+
 /* JSON comes first, because urllib and curl label any body as a form. */
 const char *api_body_of_http(struct text_pool *texts, struct bytes content_type, struct bytes body)
 {
@@ -180,6 +204,10 @@ const char *api_body_of_http(struct text_pool *texts, struct bytes content_type,
     }
     if (names(content_type, "protobuf") && is_message(body)) {
         return api_body_of_protobuf(texts, body);
+    }
+    const char *fields = fields_of_parts(texts, content_type, body);
+    if (fields != NULL) {
+        return fields;
     }
     const char *value =
         json.size > 0 && !has_lines ? text_copy(texts, json) : list_of_lines(texts, body);

@@ -4,6 +4,7 @@
 #include "models/wire/frames/protocol.h"
 #include "sim/judge/learned/reference.h"
 #include "sim/judge/learned/variants.h"
+#include "sim/worker/apis/announcement.h"
 #include "sim/worker/databases/state.h"
 #include "sim/worker/learning/laboratory.h"
 #include "sim/worker/learning/trial.h"
@@ -96,13 +97,16 @@ bool api_meanings_find_look_ups(struct learning *learning)
          !worker->terms.is_in_real_time && i < BUFFER_COUNT(endpoints, struct api_endpoint);
          i++) {
         const struct api_endpoint endpoint = *BUFFER_AT(endpoints, struct api_endpoint, i);
-        if (endpoint.role != API_ADDS || endpoint.has_key || endpoint.entry_position == 0) {
+        const bool is_get = endpoint.role == API_READS && endpoint.has_message_in_query;
+        if (!(is_get || (endpoint.role == API_ADDS && !endpoint.has_key)) ||
+            endpoint.entry_position == 0) {
             continue;
         }
         struct setup_entry *entry =
             copy_entry(learning->texts, &worker->surroundings.setup, endpoint.entry_position);
         if (entry->kind == SETUP_RESPONSE && entry->response.effect == SETUP_EFFECT_UNKNOWN &&
-            shapes_results(learning, entry)) {
+            entry->response.status < 300 && entry->response.program_or_null == NULL &&
+            shapes_results(learning, entry) != is_get) {
             entry->response.effect = SETUP_EFFECT_MAY_READ;
             has_found = true;
         }
@@ -111,36 +115,48 @@ bool api_meanings_find_look_ups(struct learning *learning)
     return has_found;
 }
 
-/* --- keys -------------------------------------------------------------------------------------- */
+/* --- repeats ----------------------------------------------------------------------------------- */
 
-static bool has_key(const struct learning *learning, const char *output)
+/* One that adds rows to an output, with a key if any has one. */
+static const struct api_endpoint *endpoint_or_null(const struct learning *learning,
+                                                   const char *output)
 {
     const struct buffer *endpoints = endpoints_of(learning);
-    bool has = false;
+    const struct api_endpoint *found = NULL;
     for (uint32_t i = 0; i < BUFFER_COUNT(endpoints, struct api_endpoint); i++) {
         const struct api_endpoint *endpoint = BUFFER_AT(endpoints, struct api_endpoint, i);
-        has |=
-            api_endpoint_deduplicates(endpoint) &&
-            strcmp(mirror_plain_name(learning->texts, bytes_of_text(endpoint->table)), output) == 0;
+        if (api_role_adds(endpoint->role) && (found == NULL || endpoint->has_key) &&
+            strcmp(mirror_plain_name(learning->texts, bytes_of_text(endpoint->table)), output) ==
+                0) {
+            found = endpoint;
+        }
     }
-    return has;
+    return found;
 }
 
 /* As for a job with several sinks, the check then has the stronger guarantee, and the judge exempts the rest. */
-void api_meanings_adopt_keys(struct learning *learning)
+void api_meanings_judge_repeats(struct learning *learning)
 {
     struct reference *reference = learning->reference;
     struct worker_terms *terms = &learning->worker->terms;
     const char *exempt = "";
     bool is_stronger = false;
-    for (const struct reference_output *at = reference->outputs; at != NULL; at = at->next) {
+    for (struct reference_output *at = reference->outputs; at != NULL; at = at->next) {
         if (reference_forbids_duplicates(reference, at->name)) {
             continue;
         }
-        if (has_key(learning, at->name) && !at->is_ignored) {
+        const struct api_endpoint *endpoint =
+            at->is_ignored ? NULL : endpoint_or_null(learning, at->name);
+        if (endpoint != NULL && endpoint->has_key) {
             is_stronger = true;
-        } else {
-            exempt = text_format(learning->texts, "%s,%s", exempt, at->name);
+            continue;
+        }
+        exempt = text_format(learning->texts, "%s,%s", exempt, at->name);
+        if (endpoint != NULL) {
+            struct report_question *question = NULL;
+            questions_add(
+                reference->pool, &question, api_question_of_repeat(learning->texts, endpoint));
+            at->question_of_repeat_or_null = question;
         }
     }
     if (is_stronger) {

@@ -80,7 +80,7 @@ static struct key key_of(const struct api_request *request)
     for (struct bytes rest = bytes_of_text(request->body);
          span_next_member(&rest, &name, &key.value);) {
         key.name = span_is(name, '"') ? span_raw(name) : name;
-        if (is_key_name(key.name, declared) && !span_is(key.value, 'n')) {
+        if (is_key_name(key.name, declared) && !words_contain("null true false", key.value)) {
             return key;
         }
     }
@@ -108,6 +108,7 @@ static const char *verb_of(struct text_pool *texts, const struct api_request *re
     return verb;
 }
 
+/* GetOrCreateCustomer is none. */
 static bool is_standard_read(const struct api_request *request)
 {
     const char *name = strrchr(request->target, '/') + 1;
@@ -118,7 +119,7 @@ static bool is_standard_read(const struct api_request *request)
         is |= strncmp(name, (const char *)verb.data, verb.size) == 0 &&
               !islower((unsigned char)name[verb.size]);
     }
-    return is;
+    return is && fnmatch("GetOr[A-Z]*", name, 0) != 0 && fnmatch("GetAnd[A-Z]*", name, 0) != 0;
 }
 
 static bool is_graphql_query(struct text_pool *texts, const struct api_request *request)
@@ -136,12 +137,36 @@ static enum api_role role_of_write(const struct api_request *request)
     return has_text(key_of(request).name, "idempoten") ? API_ADDS_CHECKED : API_ADDS;
 }
 
+/* Sentry, Zipkin, Datadog's agent, Prometheus' Pushgateway and OpenTelemetry. Any API may have a path such as
+ * /v1/logs, so there the request must show its protocol too (https://opentelemetry.io/docs/specs/otlp/). */
+static bool is_report(struct text_pool *texts, const struct api_request *request)
+{
+    const struct bytes body = bytes_of_text(request->body);
+    const bool is_otlp =
+        has_text(http1_header_among(request->headers, "content-type"), "protobuf") ||
+        span_member(body, "resourceSpans").size > 0 ||
+        span_member(body, "resourceMetrics").size > 0 || span_member(body, "resourceLogs").size > 0;
+    const bool is_sentry = has_text(request->headers, "x-sentry-auth") ||
+                           strstr(request->target, "sentry_key=") != NULL;
+    return has_path(texts,
+                    request,
+                    "/api/[0-9]*/envelope/ /api/v2/spans /v0.[0-9]/traces /metrics/job/* "
+                    "/opentelemetry.proto.collector.*") ||
+           (is_sentry && has_path(texts, request, "/api/[0-9]*/store/")) ||
+           (is_otlp && has_path(texts, request, "/v1/traces /v1/metrics /v1/logs"));
+}
+
+/* RFC 6749, section 4. A request that names a message is about that message. */
+static bool asks_for_token(struct text_pool *texts, const struct api_request *request)
+{
+    struct bytes body = bytes_of_text(request->body);
+    return (span_member(body, "grant_type").size > 0 ||
+            has_path(texts, request, "*/oauth*/token /token")) &&
+           markers_next(&body) == 0;
+}
+
 enum api_role api_request_role(struct text_pool *texts, const struct api_request *request)
 {
-    /* Sentry, OpenTelemetry, Zipkin, Datadog's agent and Prometheus' Pushgateway. */
-    static const char telemetry[] =
-        "/api/[0-9]*/envelope/ /api/[0-9]*/store/ /v1/traces /v1/metrics /v1/logs "
-        "/opentelemetry.proto.collector.* /api/v2/spans /v0.[0-9]/traces /metrics/job/*";
     const struct setup_entry *entry = request->entry_or_null;
     /* A call that is declared to fail has no effect. */
     if (entry != NULL &&
@@ -154,19 +179,19 @@ enum api_role api_request_role(struct text_pool *texts, const struct api_request
     if (entry != NULL && entry->response.effect != SETUP_EFFECT_UNKNOWN) {
         return entry->response.effect == SETUP_EFFECT_READS ? API_READS : role_of_write(request);
     }
-    /* A declared response in place of a model's stores nothing. */
     if (is_grpc(request) ? is_standard_read(request)
-                         : words_contain("GET HEAD OPTIONS", bytes_of_text(request->method)) ||
-                               google_hosts_contain(request->host, strcspn(request->host, ":"))) {
+                         : words_contain("GET HEAD OPTIONS", bytes_of_text(request->method))) {
         return API_READS;
     }
-    /* RFC 6749, section 4. */
-    if (span_member(bytes_of_text(request->body), "grant_type").size > 0 ||
-        has_path(texts, request, "*/oauth*/token /token")) {
+    if (asks_for_token(texts, request)) {
         return API_GETS_TOKEN;
     }
-    if (has_path(texts, request, telemetry)) {
+    if (is_report(texts, request)) {
         return API_REPORTS;
+    }
+    /* A declared response in place of a model's stores nothing, but the real service may. */
+    if (google_hosts_contain(request->host, strcspn(request->host, ":"))) {
+        return API_SEEMS_TO_READ;
     }
     const enum api_role role = role_of_write(request);
     const bool is_named_so = words_contain(LIKELY_READS, bytes_of_text(verb_of(texts, request))) ||

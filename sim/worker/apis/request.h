@@ -40,12 +40,17 @@ enum api_role {
     API_REPLACES,     /* the row of its URL */
     API_DELETES,
     API_READS,
-    API_SEEMS_TO_READ, /* by its name or by an experiment, so the user must confirm that */
+    API_SEEMS_TO_READ, /* by its name, its host or an experiment, so the user must confirm that */
     API_GETS_TOKEN,
     API_REPORTS, /* errors, metrics or traces */
 };
 
 enum api_role api_request_role(struct text_pool *texts, const struct api_request *request);
+
+static inline bool api_role_adds(enum api_role role)
+{
+    return role == API_ADDS || role == API_ADDS_CHECKED;
+}
 
 static inline bool api_role_writes(enum api_role role)
 {

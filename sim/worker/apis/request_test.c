@@ -36,6 +36,7 @@ static void a_role_follows_from_the_method_the_key_and_the_name(void **state)
         {"POST", "/charges", "X-Idempotency-Key: 7\n", "{}", API_ADDS_CHECKED},
         {"POST", "/charges", "", "{\"idempotencyKey\":7}", API_ADDS_CHECKED},
         {"POST", "/charges", "", "{\"idempotencyKey\":null}", API_ADDS},
+        {"POST", "/charges", "", "{\"idempotent\":true}", API_ADDS},
         {"POST", "/checkout", "", "{}", API_ADDS},
         {"POST", "/", "", "{}", API_ADDS},
         {"POST", "/items:search?q=1", "", "{}", API_SEEMS_TO_READ},
@@ -43,11 +44,20 @@ static void a_role_follows_from_the_method_the_key_and_the_name(void **state)
         {"POST", "/graphql", "", "{\"query\":\"{ orders }\"}", API_SEEMS_TO_READ},
         {"POST", "/graphql", "", "{\"query\":\"mutation { pay }\"}", API_ADDS},
         {"POST", "/login", "", "{\"grant_type\":\"password\"}", API_GETS_TOKEN},
-        {"POST", "/v1/traces", "", "{}", API_REPORTS},
+        {"POST", "/token", "", "{}", API_GETS_TOKEN},
+        {"POST", "/token", "", "{\"order\":1357000148}", API_ADDS},
+        {"POST", "/grants", "", "{\"grant_type\":\"travel\",\"id\":1357000148}", API_ADDS},
+        {"POST", "/v1/traces", "Content-Type: application/x-protobuf\n", "{}", API_REPORTS},
+        {"POST", "/v1/logs", "", "{\"resourceLogs\":[]}", API_REPORTS},
+        {"POST", "/v1/metrics", "", "{\"seats\":2}", API_ADDS},
+        {"POST", "/api/7/store/", "X-Sentry-Auth: made-up\n", "{}", API_REPORTS},
+        {"POST", "/api/7/store/", "", "{}", API_ADDS},
         {"PUT", "/search", "", "{}", API_REPLACES},
         {"DELETE", "/carts/7", "", "{}", API_DELETES},
         {"HEAD", "/carts/7", "", "{}", API_READS},
         {"gRPC", "/shop.Rates/GetRate", "", "{}", API_READS},
+        {"gRPC", "/shop.Rates/GetOrder", "", "{}", API_READS},
+        {"gRPC", "/shop.Rates/GetOrCreateRate", "", "{}", API_SEEMS_TO_READ},
         {"gRPC", "/shop.Rates/Listen", "", "{}", API_ADDS},
         {"gRPC", "/shop.Rates/SearchRates", "", "{}", API_SEEMS_TO_READ},
     };
@@ -99,6 +109,11 @@ static void each_format_of_a_body_keeps_its_values(void **state)
         {"application/json", "[1]", "{\"body\":[1]}"},
         {"application/x-ndjson", "{\"a\":1}\n", "{\"body\":[{\"a\":1}]}"},
         {"text/plain", "a=\"b\"", "{\"body\":\"a=\\\"b\\\"\"}"},
+        {"multipart/form-data; boundary=x",
+         "--x\r\nContent-Disposition: form-data; name=\"to\"; filename=\"a\"\r\n\r\nada\r\n"
+         "--x\r\n\r\nhi\r\n--x--\r\n",
+         "{\"to\":\"ada\",\"parts\":\"hi\"}"},
+        {"multipart/form-data; boundary=x", "--x\n\nhi", "{\"body\":\"--x\\n\\nhi\"}"},
         {"", "\xff", "{\"body\":\"/w==\"}"},
         {"application/x-protobuf",
          "\x0a\x02hi\x12\x02\x08\x07",
@@ -134,7 +149,8 @@ static void any_body_becomes_a_json_object(void **state)
 {
     (void)state;
     static const char alphabet[] = "{}[]\":,=&%?-1a \n\x08\x0a\x02\x12\xff";
-    static const char *const types[] = {"", "x-www-form-urlencoded", "ndjson", "protobuf"};
+    static const char *const types[] = {
+        "", "x-www-form-urlencoded", "ndjson", "protobuf", "multipart/mixed; boundary=-"};
     for (uint64_t seed = 1; seed <= 5000; seed++) {
         struct text_pool texts = {0};
         uint8_t data[12];

@@ -4,8 +4,6 @@
 #include "models/wire/frames/http.h"
 #include "scenarios/read/workers/markers.h"
 #include "sim/core/outputs.h"
-#include "sim/judge/contents/names.h"
-#include "sim/judge/learned/reference.h"
 #include "sim/os/words.h"
 #include "sim/worker/apis/announcement.h"
 #include "sim/worker/apis/body.h"
@@ -15,9 +13,8 @@
 
 #include <inttypes.h>
 
-#define KEY_LIFE      HOURS(24)
-#define ENDPOINTS_MAX 64u
-#define TOKEN         "{\"access_token\":\"sinkproof\",\"token_type\":\"Bearer\",\"expires_in\":3600}"
+#define KEY_LIFE HOURS(24)
+#define TOKEN    "{\"access_token\":\"sinkproof\",\"token_type\":\"Bearer\",\"expires_in\":3600}"
 
 /* A request in the form of request.h. */
 struct call {
@@ -81,30 +78,49 @@ static struct stored_call *effect_at(const struct api_server *server, uint32_t i
     return BUFFER_AT(&server->effects, struct stored_call, index);
 }
 
-/* NULL if there are too many. */
-static struct api_endpoint *endpoint_of(struct api_server *server, const struct call *call)
+static bool has_items(const struct call *call)
 {
-    const uint32_t count = BUFFER_COUNT(&server->endpoints, struct api_endpoint);
-    for (uint32_t i = 0; i < count; i++) {
-        struct api_endpoint *known = BUFFER_AT(&server->endpoints, struct api_endpoint, i);
-        if (words_equal(call->name, known->call)) {
-            return known;
-        }
+    return call->entry_or_null != NULL && call->entry_or_null->response.program_or_null != NULL &&
+           call->entry_or_null->response.items_or_null != NULL;
+}
+
+static struct api_endpoint endpoint_of(struct text_pool *texts, const struct call *call)
+{
+    struct bytes query = span_member(call->row, "url_query");
+    return (struct api_endpoint){.call = text_copy(texts, call->name),
+                                 .table = text_copy(texts, call->table),
+                                 .role = call->role,
+                                 .has_key = call->key.size > 0,
+                                 .has_message_in_query = markers_next(&query) != 0,
+                                 .is_tried =
+                                     call->entry_or_null != NULL &&
+                                     call->entry_or_null->response.effect == SETUP_EFFECT_MAY_READ,
+                                 .entry_position = call->entry_position};
+}
+
+static bool names_several_messages(struct bytes row)
+{
+    const uint32_t first = markers_next(&row);
+    uint32_t other = first;
+    while (other == first && other != 0) {
+        other = markers_next(&row);
     }
-    struct api_endpoint *added =
-        count < ENDPOINTS_MAX ? BUFFER_ADD(&server->endpoints, struct api_endpoint) : NULL;
-    if (added != NULL) {
-        struct text_pool *texts = &server->worker->hosted->texts;
-        *added = (struct api_endpoint){.call = text_copy(texts, call->name),
-                                       .table = text_copy(texts, call->table),
-                                       .role = call->role,
-                                       .has_key = call->key.size > 0,
-                                       .shapes_results = call->entry_or_null != NULL &&
-                                                         call->entry_or_null->response.effect ==
-                                                             SETUP_EFFECT_MAY_READ,
-                                       .entry_position = call->entry_position};
+    return other != 0;
+}
+
+static void learn_endpoint(struct api_server *server, const struct call *call)
+{
+    struct buffer *all = &server->endpoints;
+    uint32_t i = 0;
+    while (i < BUFFER_COUNT(all, struct api_endpoint) &&
+           !words_equal(call->name, BUFFER_AT(all, struct api_endpoint, i)->call)) {
+        i++;
     }
-    return added;
+    if (i == BUFFER_COUNT(all, struct api_endpoint)) {
+        *BUFFER_ADD(all, struct api_endpoint) = endpoint_of(&server->worker->hosted->texts, call);
+    }
+    BUFFER_AT(all, struct api_endpoint, i)->has_batches |=
+        api_role_adds(call->role) && !has_items(call) && names_several_messages(call->row);
 }
 
 /* --- responses --------------------------------------------------------------------------------- */
@@ -293,10 +309,16 @@ replace(struct api_server *server, struct text_pool *texts, const struct call *c
     if (!consult(server, texts, call, &effect)) {
         return effect.response;
     }
-    struct stored_call *known = resource_at(server, call->url);
+    const bool has_key = call->entry_or_null != NULL && call->key.size > 0 &&
+                         call->entry_or_null->response.key_or_null != NULL;
     effect.key = 0;
-    effect.url_or_null = text_copy(&server->texts, call->url);
-    effect.id = digest_bytes(call->url);
+    effect.url_or_null = text_format(&server->texts,
+                                     "%s%s%s",
+                                     text_copy(texts, call->url),
+                                     has_key ? "#" : "",
+                                     has_key ? text_copy(texts, call->key) : "");
+    effect.id = digest_bytes(bytes_of_text(effect.url_or_null));
+    struct stored_call *known = resource_at(server, bytes_of_text(effect.url_or_null));
     effect.version += known == NULL ? 0 : known->version;
     effect.is_deleted = call->role == API_DELETES;
     if (effect.is_deleted) {
@@ -305,61 +327,6 @@ replace(struct api_server *server, struct text_pool *texts, const struct call *c
     *(known != NULL ? known : BUFFER_ADD(&server->effects, struct stored_call)) = effect;
     server->has_news = true;
     return respond_with(texts, call, &effect);
-}
-
-struct row_tally {
-    uint32_t message_count;
-    uint32_t copies_max; /* the most rows of its table that one of these messages now has */
-};
-
-/* A batch may come again in other company, so each of its messages counts. */
-static struct row_tally
-count_row(struct api_server *server, struct text_pool *texts, const struct stored_call *added)
-{
-    struct row_tally tally = {0};
-    json_t *own = json_object();
-    struct bytes rest = bytes_of_text(added->row);
-    for (uint32_t message = markers_next(&rest); message != 0; message = markers_next(&rest)) {
-        const char *name = text_format(texts, "%s %" PRIu32, added->table, message);
-        const json_int_t count =
-            json_integer_value(json_object_get(server->row_counts_or_null, name)) + 1;
-        (void)json_object_set_new_nocheck(own, name, json_integer(count));
-        tally.copies_max = count > tally.copies_max ? (uint32_t)count : tally.copies_max;
-    }
-    tally.message_count = (uint32_t)json_object_size(own);
-    (void)json_object_update(server->row_counts_or_null, own);
-    json_decref(own);
-    return tally;
-}
-
-/* A stronger guarantee or a key makes a repeat a finding, which the judge reports. */
-static void see_repeats(struct api_server *server,
-                        struct text_pool *texts,
-                        const struct call *call,
-                        const struct stored_call *added)
-{
-    struct worker *worker = server->worker;
-    const struct reference *reference = worker->terms.reference_or_null;
-    struct api_endpoint *endpoint = endpoint_of(server, call);
-    if (endpoint == NULL) {
-        return;
-    }
-    const struct row_tally tally = count_row(server, texts, added);
-    const uint32_t count = tally.copies_max;
-    endpoint->has_batches |=
-        tally.message_count > 1 &&
-        (!has_program(call) || call->entry_or_null->response.items_or_null == NULL);
-    if (endpoint->has_key || count <= endpoint->usual_count || worker->terms.is_altered) {
-        return;
-    }
-    const char *table = mirror_plain_name(texts, call->table);
-    if (worker->resources.is_learning) {
-        endpoint->usual_count = reference == NULL ? count : endpoint->usual_count;
-    } else if (reference != NULL && endpoint->usual_count > 0 &&
-               !reference_forbids_duplicates(reference, table) &&
-               !names_list_resource(reference->flags.ignore, table)) {
-        hosted_ask(worker->hosted, api_question_of_repeat(texts, endpoint, added->row));
-    }
 }
 
 /* The trial runs show what each message is meant to cause. So there, two messages may share a key. */
@@ -383,7 +350,6 @@ static struct bytes add(struct api_server *server, struct text_pool *texts, cons
     if (!consult(server, texts, call, &effect)) {
         return effect.response;
     }
-    see_repeats(server, texts, call, &effect);
     *BUFFER_ADD(&server->effects, struct stored_call) = effect;
     server->has_news = true;
     return respond_with(texts, call, &effect);
@@ -393,10 +359,11 @@ static struct bytes handle(struct server_pool *pool, struct text_pool *texts, st
 {
     struct api_server *server = pool->context;
     const struct call call = call_of(server, request);
-    const struct api_endpoint *endpoint = endpoint_of(server, &call);
-    if (endpoint != NULL && call.role == API_SEEMS_TO_READ &&
-        !server->worker->resources.is_learning) {
-        hosted_ask(server->worker->hosted, api_question_of_read(texts, endpoint));
+    if (server->worker->resources.is_learning) {
+        learn_endpoint(server, &call);
+    } else if (call.role == API_SEEMS_TO_READ) {
+        const struct api_endpoint endpoint = endpoint_of(texts, &call);
+        hosted_ask(server->worker->hosted, api_question_of_read(texts, &endpoint));
     }
     if (!has_response(&call) && (api_role_writes(call.role) || call.role == API_SEEMS_TO_READ)) {
         trial_record_note(&server->worker->trial_record,
@@ -416,8 +383,7 @@ static struct bytes handle(struct server_pool *pool, struct text_pool *texts, st
         return http1_with_headers(
             texts, respond_to_read(server, texts, &call), HTTP_READS_HEADER ": true\r\n");
     }
-    const bool has_items = has_program(&call) && call.entry_or_null->response.items_or_null != NULL;
-    if (!has_items && outputs_may_reject(server->env) &&
+    if (!has_items(&call) && outputs_may_reject(server->env) &&
         outputs_rejects(
             server->env, bytes_of_text(mirror_plain_name(texts, call.table)), call.row)) {
         return respond_error(
@@ -459,8 +425,6 @@ static void forget_run(struct api_server *server)
 {
     mirror_fini(&server->mirror);
     buffer_fini(&server->effects);
-    json_decref(server->row_counts_or_null);
-    server->row_counts_or_null = NULL;
     text_pool_fini(&server->texts);
     server->has_news = false;
 }
@@ -468,7 +432,6 @@ static void forget_run(struct api_server *server)
 void api_server_begin_run(struct api_server *server, const struct model_env *env, nanos wall_shift)
 {
     forget_run(server);
-    server->row_counts_or_null = json_object();
     server->wall_shift = wall_shift;
     server->env = env;
 }

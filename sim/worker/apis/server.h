@@ -1,7 +1,7 @@
 /* Every API that has no model, as one server behind the relay. It has no process.
  *
  *   POST, PATCH, gRPC   add a row, unless their idempotency key was seen within 24 hours
- *   PUT, DELETE         replace the row of their URL, which GET then returns
+ *   PUT, DELETE         replace the row of their URL, which GET then returns; or of the key that --setup names
  *   a look-up           gets the response that --setup declares
  *
  * The rules of keys are Stripe's (https://docs.stripe.com/api/idempotent_requests): a repeat gets the first
@@ -14,8 +14,6 @@
 #include "sim/servers/server.h"
 #include "sim/worker/apis/request.h"
 
-#include <jansson.h>
-
 struct worker;
 
 /* A method at a URL with any ids. */
@@ -24,16 +22,11 @@ struct api_endpoint {
     const char *table; /* of its rows */
     enum api_role role;
     bool has_key;
-    bool has_batches;        /* whose items cannot fail singly */
-    bool shapes_results;     /* as api_meanings_find_look_ups has found */
+    bool has_batches; /* whose items cannot fail singly */
+    bool has_message_in_query;
+    bool is_tried;           /* its role is from api_meanings_find_look_ups */
     uint32_t entry_position; /* in the file of --setup, from 1; 0: it has no entry */
-    uint32_t usual_count;    /* the most rows that one message adds without faults */
 };
-
-static inline bool api_endpoint_deduplicates(const struct api_endpoint *endpoint)
-{
-    return endpoint->has_key && (endpoint->role == API_ADDS || endpoint->role == API_ADDS_CHECKED);
-}
 
 /* Zeroed, it has not been opened. */
 struct api_server {
@@ -46,7 +39,6 @@ struct api_server {
     const struct model_env *env;
     nanos wall_shift;
     struct buffer effects;
-    json_t *row_counts_or_null; /* by table and message */
     bool has_news;
     struct text_pool texts;
 };

@@ -156,4 +156,5 @@ void adoption_announce(const struct learning *learning)
     if (learning->lack_or_null != NULL) {
         lines_limit(learning, "not served", learning->lack_or_null);
     }
+    questions_add_all(texts, &worker->hosted->type.questions, learning->lack_questions);
 }

@@ -58,6 +58,7 @@ struct learning {
     const char *source;
     const char *unfed;
     const char *lack_or_null; /* what it stored its rows without */
+    struct report_question *lack_questions;
     struct worker_routes *routes;
     const struct worker_output *output_or_null;
     uint32_t stored_count;
