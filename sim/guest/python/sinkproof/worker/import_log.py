@@ -13,8 +13,8 @@ _GROWING = "imports.new"
 _COMPLETE = "imports"
 
 # The detail of "begins" is the module's file, that of "uses" a package, and that of "differs" says
-# why the import must happen in each attempt.
-Event = Literal["begins", "ends", "fails", "uses", "differs"]
+# why the import must happen in each attempt. That of "loads" names data; see service_models.py.
+Event = Literal["begins", "ends", "fails", "uses", "differs", "loads"]
 
 
 def package_of(module: str) -> str:
@@ -42,6 +42,7 @@ class Imports:
     origins: dict[str, str] = field(default_factory=dict)  # In the order of import.
     unshared: set[str] = field(default_factory=set)  # Packages.
     users: defaultdict[str, set[str]] = field(default_factory=lambda: defaultdict(set))
+    loads: set[str] = field(default_factory=set)
 
     def exclude(self, package: str) -> None:
         """Leave out a package, and all that import it."""
@@ -70,6 +71,8 @@ def read() -> Imports:
             imports.users[detail].add(package_of(module))
         elif event == "differs":
             differing.add(module)
+        elif event == "loads":
+            imports.loads.add(detail)
         else:
             unfinished.discard(module)
             if event == "fails":

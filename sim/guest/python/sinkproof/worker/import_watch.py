@@ -79,7 +79,11 @@ class _Watch(threading.local):
         self.stack: list[_Import] = []
         folders = [*site.getsitepackages(), site.getusersitepackages()]
         self.own = _locally_installed(folders)
-        self.folders = tuple(f"{each}/" for each in [*folders, os.path.dirname(os.__file__)])
+        folders.append(os.path.dirname(os.__file__))
+        # With a command such as ../venv/bin/python, only sys.path has the plain form of these.
+        self.folders = tuple(
+            f"{form}/" for each in folders for form in (each, os.path.abspath(each))
+        )
 
     def audit(self, event: str, arguments: tuple[Any, ...]) -> None:
         if self.stack and (event in _OUTWARD_EVENTS or self._may_change(arguments[0])):

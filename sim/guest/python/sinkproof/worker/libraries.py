@@ -14,7 +14,7 @@ from collections.abc import Iterator, Sequence
 from pathlib import Path
 from typing import Any
 
-from sinkproof.worker import import_log
+from sinkproof.worker import import_log, service_models
 
 # These are slow to import, and start no thread and open no connection when they are imported.
 _PRELOADED = {
@@ -115,8 +115,7 @@ def _keep_bytecode(imports: import_log.Imports) -> None:
                 importlib.machinery.SourceFileLoader(name, origin).get_code(name)
 
 
-def _import_learnt() -> None:
-    imports = import_log.read()
+def _import_learnt(imports: import_log.Imports) -> None:
     _keep_bytecode(imports)
     if _PATCHERS & imports.origins.keys():
         return
@@ -154,7 +153,9 @@ def preload(arguments: Sequence[str]) -> None:
     for library, modules in _LATE.items():
         for name in modules if names and library in sys.modules else []:
             _import(name)
-    _import_learnt()
+    imports = import_log.read()
+    _import_learnt(imports)
+    service_models.share(sorted(imports.loads))
     _load_key()
     if "ssl" in sys.modules:  # OpenSSL builds its tables of algorithms for its first context.
         sys.modules["ssl"].create_default_context()
