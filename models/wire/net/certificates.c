@@ -123,28 +123,44 @@ static int append_certificate(const struct gnutls *gnutls,
     return error;
 }
 
-/* A JKS file with one trusted certificate, as sun.security.provider.JavaKeyStore reads it. Every JVM
- * accepts this format for a trust store; PKCS #12 would need an attribute that GnuTLS cannot set. */
-static int
-append_java_store(const struct gnutls *gnutls, const struct party *authority, struct buffer *store)
+static int append_java_entry(const struct gnutls *gnutls,
+                             const struct party *party,
+                             const char *alias,
+                             struct buffer *store)
 {
-    static const char salt[] = "\0c\0h\0a\0n\0g\0e\0i\0tMighty Aphrodite"; /* the usual password */
-    static const char header[] = "\xfe\xed\xfe\xed\0\0\0\2\0\0\0\1" /* version 2, one entry */
-                                 "\0\0\0\2\0\11sinkproof"           /* its kind and alias */
-                                 "\0\0\0\0\0\0\0\0\0\5X.509";       /* its date and type */
+    static const char date_and_type[] = "\0\0\0\0\0\0\0\0\0\5X.509";
     struct buffer der = {0};
-    struct buffer hashed = {0};
-    const int error = append_certificate(gnutls, authority, GNUTLS_X509_FMT_DER, &der);
+    const int error = append_certificate(gnutls, party, GNUTLS_X509_FMT_DER, &der);
+    const uint8_t kind_and_length[] = {0, 0, 0, 2, 0, (uint8_t)strlen(alias)};
     const uint8_t size[] = {0, 0, (uint8_t)(der.size >> 8), (uint8_t)der.size};
-    buffer_append(store, (struct bytes){(const uint8_t *)header, sizeof(header) - 1});
+    buffer_append(store, (struct bytes){kind_and_length, sizeof(kind_and_length)});
+    buffer_append(store, bytes_of_text(alias));
+    buffer_append(store, (struct bytes){(const uint8_t *)date_and_type, sizeof(date_and_type) - 1});
     buffer_append(store, (struct bytes){size, sizeof(size)});
     buffer_append(store, buffer_bytes(&der));
+    buffer_fini(&der);
+    return error;
+}
+
+/* A JKS file of trusted certificates, as sun.security.provider.JavaKeyStore reads it. Every JVM accepts
+ * this format for a trust store; PKCS #12 would need an attribute that GnuTLS cannot set. It also has the
+ * server's certificate, whose signature a new JVM would otherwise verify with slow, uncompiled code. */
+static int append_java_store(const struct gnutls *gnutls,
+                             const struct party *authority,
+                             const struct party *server,
+                             struct buffer *store)
+{
+    static const char salt[] = "\0c\0h\0a\0n\0g\0e\0i\0tMighty Aphrodite"; /* the usual password */
+    static const char header[] = "\xfe\xed\xfe\xed\0\0\0\2\0\0\0\2"; /* version 2, two entries */
+    struct buffer hashed = {0};
+    buffer_append(store, (struct bytes){(const uint8_t *)header, sizeof(header) - 1});
+    int error = append_java_entry(gnutls, authority, "sinkproof", store);
+    error = first(error, append_java_entry(gnutls, server, "server", store));
     buffer_append(&hashed, (struct bytes){(const uint8_t *)salt, sizeof(salt) - 1});
     buffer_append(&hashed, buffer_bytes(store));
     const int hash_error = gnutls->hash_fast(
         GNUTLS_DIG_SHA1, hashed.data, hashed.size, buffer_extend(store, SHA1_SIZE));
     buffer_fini(&hashed);
-    buffer_fini(&der);
     return first(error, hash_error);
 }
 
@@ -222,7 +238,7 @@ int certificates_make(const struct gnutls *gnutls,
         error = first(0, gnutls->certificate_set_x509_key(server, &own.certificate, 1, own.key));
         error =
             first(error, append_certificate(gnutls, &authority, GNUTLS_X509_FMT_PEM, &stores->pem));
-        error = first(error, append_java_store(gnutls, &authority, &stores->java));
+        error = first(error, append_java_store(gnutls, &authority, &own, &stores->java));
     }
     party_fini(gnutls, &own);
     *issuer = memory_take(sizeof(**issuer));
