@@ -335,16 +335,20 @@ void instance_run(struct instance *instance)
     instance->run.clock.now = hosted->run.now - instance->run.time_frozen;
     fixed_calls_send_due(&instance->run.fixed_calls, hosted->run.now);
     for (uint32_t round = 0; goes_on && is_alive(instance); round++) {
+        const size_t unsent = instance->run.outbox.items.size;
         write_responses(instance);
         run_program(instance, worker_program_run);
         goes_on = read_requests(instance);
-        goes_on |= side_programs_exchange(
+        const bool has_side_traffic = side_programs_exchange(
             instance->worker->sides_or_null, index_of(instance), instance->run.clock);
+        goes_on |= has_side_traffic;
         goes_on |= push_exchange(instance->worker->push, instance->run.env_or_null);
         goes_on |= is_real(instance) && gets_responses(instance) &&
                    endpoint_has_delivered_more(instance->endpoint);
         goes_on = worker_history_number(history_of(instance), SIGHT_TRAFFIC, goes_on) != 0;
-        if (goes_on || instance->run.has_news) {
+        const bool is_only_ping = !has_side_traffic && instance->run.outbox.items.size == unsent &&
+                                  timer_grid_ignores_pings(hosted->run.world, hosted->run.now);
+        if ((goes_on && !is_only_ping) || instance->run.has_news) {
             instance->run.active_at = hosted->run.now;
         }
         if (round == ROUNDS_MAX) {

@@ -183,8 +183,8 @@ static bool greet(void *context, struct shim_greeting greeting)
         return true;
     }
     if (is_named("java node nodejs", file)) {
-        probe->target.accepts_short_key = is_named("java", file);
-        probe->target.is_forked = is_named("java", file) && is_root && !probe->has_script &&
+        probe->target.is_java = probe->target.accepts_short_key = is_named("java", file);
+        probe->target.is_forked = probe->target.is_java && is_root && !probe->has_script &&
                                   launch_jar(probe->pool) != NULL;
         return false;
     }

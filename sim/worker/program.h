@@ -9,6 +9,7 @@
 /* What a command finally runs; see launcher.h. Zeroed, each attempt runs the command as it is. */
 struct worker_target {
     bool is_python;
+    bool is_java;
     bool is_forked;
     bool accepts_short_key; /* for its service account, which some libraries for Node refuse */
     const char *repeated_because_or_null; /* continues "the launcher" */

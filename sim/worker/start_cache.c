@@ -85,12 +85,12 @@ static const char *largest_jvm(struct text_pool *pool, const char *folder)
 }
 
 /* The worker's own JDK must write the archive. */
-static bool make_archive(struct text_pool *pool, const char *stem)
+static void make_archive(struct text_pool *pool, const char *stem, const char *flags)
 {
     struct bytes home = {0};
     const char *jar = launch_jar(pool);
     if (jar == NULL || file_read(pool, text_format(pool, "%s.home", stem), &home) != ERR_OK) {
-        return false;
+        return;
     }
     const char *const words[] = {"env",
                                  "-i",
@@ -103,18 +103,24 @@ static bool make_archive(struct text_pool *pool, const char *stem)
                                  jar,
                                  "io.sinkproof.jvm.ArchiveDump",
                                  stem,
+                                 flags,
                                  NULL};
-    return process_run(words, text_format(pool, "%s.log", stem)) == 0;
+    (void)process_run(words, text_format(pool, "%s.log", stem));
 }
 
-static bool complete_java(struct text_pool *pool, const char *folder)
+/* An archive takes as long to write as several JVMs take to start, and saves a fork nothing. */
+static bool complete_java(struct start_cache *cache, struct text_pool *pool, const char *folder)
 {
     const char *stem = largest_jvm(pool, folder);
     const char *flags = path_of(pool, folder, JAVA_FLAGS);
-    if (stem == NULL || !make_archive(pool, stem) ||
-        rename(text_format(pool, "%s.flags", stem), flags) != 0) {
+    if (stem == NULL || rename(text_format(pool, "%s.flags", stem), flags) != 0) {
         (void)!file_write(flags, bytes_of_text("\n"));
         return false;
+    }
+    const struct worker_command *forked = cache->origins.command;
+    if (access(text_format(pool, "%s.jars", stem), F_OK) == 0 &&
+        !(forked != NULL && forked->target.is_java && origins_start(&cache->origins))) {
+        make_archive(pool, stem, flags);
     }
     return true;
 }
@@ -129,7 +135,7 @@ bool start_cache_complete(struct start_cache *cache)
     cache->folder_or_null = NULL;
     const struct worker_command *forked = cache->origins.command;
     const bool can_share =
-        complete_java(&pool, folder) || (forked != NULL && forked->target.is_python);
+        complete_java(cache, &pool, folder) || (forked != NULL && forked->target.is_python);
     cache->origins.phase = can_share ? ORIGINS_COLD : ORIGINS_WAITING;
     const char *imports = path_of(&pool, folder, IMPORTS_COMPLETE);
     const bool has_imports =

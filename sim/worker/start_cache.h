@@ -4,8 +4,8 @@
  *   -------  --------------------------  ---------------------------------------------------------
  *   Python   its imports and what they   the fork server makes the harmless ones (import_watch.py)
  *            do
- *   JVM      its classes and class path  it maps a class data archive (ArchiveDump.java), and the
- *                                        fork server loads the libraries (ForkServer.java)
+ *   JVM      its classes and class path  the fork server loads the libraries (ForkServer.java), or else
+ *                                        each JVM maps a class data archive (ArchiveDump.java)
  *
  * If a step fails, the worker starts as it did in the first run. */
 #ifndef SIM_WORKER_START_CACHE_H

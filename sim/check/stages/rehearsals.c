@@ -21,7 +21,7 @@ void rehearsals_consider(struct stages *stages, bool has_cells_left, uint64_t se
 {
     struct session *session = stages->generator->session;
     const struct options *options = session->options;
-    if (session->hosted_or_null == NULL || !rehearsal_is_possible(session->hosted_or_null) ||
+    if (session->hosted_or_null == NULL || !rehearsal_is_due(session->hosted_or_null) ||
         (!has_cells_left && seeds_left < SEEDS_TO_PAY && options->duration < TIME_TO_PAY) ||
         (options->stop_at != NULL && stages->summary->runs < RUNS_BEFORE_STOP)) {
         return;

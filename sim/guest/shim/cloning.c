@@ -99,16 +99,22 @@ static bool have_all_stopped(void)
     return stat("/proc/self/task", &threads) == 0 && threads.st_nlink - 2 == stopped_count + 1;
 }
 
-bool cloning_prepare(void)
+const char *cloning_prepare(void)
 {
-    if (!IS_SUPPORTED || place_of_number() == NULL || may_share_memory() ||
-        !scheduler_send_others(stop_here)) {
-        return false;
+    static const char still_runs[] = "one of its threads does not stop";
+    if (!IS_SUPPORTED || place_of_number() == NULL) {
+        return "the processor is not x86-64, or the kernel lacks PR_GET_TID_ADDRESS";
+    }
+    if (may_share_memory()) {
+        return "it has writable shared memory, as with ZGC or -XX:+UsePerfData";
+    }
+    if (!scheduler_send_others(stop_here)) {
+        return still_runs;
     }
     for (int waited = 0; waited < PATIENCE_MS && !have_all_stopped(); waited++) {
         REAL(poll)(NULL, 0, 1);
     }
-    return have_all_stopped();
+    return have_all_stopped() ? NULL : still_runs;
 }
 
 /* The C library's fork would hand the stacks of the other threads out again. */

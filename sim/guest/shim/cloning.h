@@ -7,8 +7,8 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-/* Stop the other threads. False if the process cannot be copied; it must then end. */
-bool cloning_prepare(void);
+/* Stop the other threads. Returns NULL, or why the process cannot be copied; it must then end. */
+const char *cloning_prepare(void);
 
 /* Returns as fork does. The copy has only the calling thread, and can itself be copied. */
 pid_t cloning_copy(void);

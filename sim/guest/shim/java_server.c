@@ -10,6 +10,7 @@
 #include "sim/guest/shim/timers.h"
 
 #include <limits.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -48,8 +49,11 @@ bool java_server_serve(void *jni, void *type)
     (void)jni;
     (void)type;
     hotspot_compile(COMPILE_LATE);
-    if ((directory[0] == '\0' && getcwd(directory, sizeof directory) == NULL) ||
-        !cloning_prepare()) {
+    const char *obstacle = directory[0] == '\0' && getcwd(directory, sizeof directory) == NULL
+                               ? "its working directory has no name"
+                               : cloning_prepare();
+    if (obstacle != NULL) {
+        (void)fprintf(stderr, "%s\n", obstacle); /* the check shows the last line of the log */
         _exit(EXIT_FAILURE);
     }
     hotspot_drop_free_pages();

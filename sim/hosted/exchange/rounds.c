@@ -19,7 +19,6 @@
 #define SLACK_AFTER           MS(64)
 #define SLACK_AFTER_IN_OUTAGE MS(8)
 #define OUTAGE_LONG           SECONDS(30)
-#define DELAY_LONG            HOURS(1)
 #define SLACK_DIVISOR         16u
 /* Between attempts and after a run, only leaked threads and shared clients still wake up. */
 #define SLACK_DIVISOR_UNATTENDED 2u
@@ -41,13 +40,10 @@ static void refuse_calls(struct hosted_operator *op, bool has_traffic)
     }
 }
 
-/* An idle client may ping or reconnect for ever, as Spanner's does. That sends no request, so a long delay
- * could not hold it back, and each time would make the grid of deadlines narrow again. */
 static bool traffic_ends_silence(const struct hosted *hosted)
 {
-    const struct delay *delay = hosted->run.is_cleaning_up ? NULL : delay_of(hosted->run.world);
-    bool ends = delay == NULL || delay->phase != DELAY_ACTIVE ||
-                hosted->run.now < delay->begin + DELAY_LONG;
+    bool ends =
+        hosted->run.is_cleaning_up || !timer_grid_ignores_pings(hosted->run.world, hosted->run.now);
     for (uint32_t i = 0; i < hosted->run.operator_count && !ends; i++) {
         ends = queue_has_news(hosted_operator_at(hosted, i));
     }

@@ -4,6 +4,7 @@
 #ifndef SIM_PROCESS_DRIVER_TIMER_GRID_H
 #define SIM_PROCESS_DRIVER_TIMER_GRID_H
 
+#include "sim/core/engine/delay.h"
 #include "sim/core/link/silence.h"
 
 #define TIMER_GRID_NARROW MS(128)
@@ -18,6 +19,14 @@ static inline bool timer_may_end_silence(const struct world *world, nanos due)
 {
     const nanos since = silence_since(world);
     return since != TIME_NEVER && due < nanos_add(since, 2 * SILENCE_EXCUSED);
+}
+
+/* An idle client may ping or reconnect for ever, as those of Spanner and Pub/Sub do. That sends no request,
+ * so a long delay could not hold it back, and each time would make the grid narrow again. */
+static inline bool timer_grid_ignores_pings(const struct world *world, nanos now)
+{
+    const struct delay *delay = delay_of(world);
+    return delay->phase == DELAY_ACTIVE && now >= delay->begin + HOURS(1);
 }
 
 #endif

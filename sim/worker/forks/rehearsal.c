@@ -138,20 +138,45 @@ bool rehearsal_applies(const struct hosted *hosted)
     return origins_of(hosted) != NULL;
 }
 
-bool rehearsal_is_possible(const struct hosted *hosted)
+bool rehearsal_is_due(const struct hosted *hosted)
 {
-    const struct origins *origins = origins_of(hosted);
-    return origins != NULL && origins->phase == ORIGINS_COLD && !origins->has_rehearsed &&
-           engine_variable("SINKPROOF_NO_REHEARSAL")[0] == '\0';
+    const struct worker *worker = hosted->worker_or_null;
+    return worker != NULL && worker->command.target.is_java &&
+           !worker->start_cache.origins.has_rehearsed &&
+           engine_variable("SINKPROOF_NO_REHEARSAL")[0] == '\0' &&
+           engine_variable("SINKPROOF_NO_FORK")[0] == '\0' &&
+           engine_variable("SINKPROOF_NO_START_CACHE")[0] == '\0';
+}
+
+/* NULL if the cold origin runs. */
+static const char *why_no_origin(struct hosted *hosted, struct origins *origins_or_null)
+{
+    if (origins_or_null == NULL) {
+        return "a script or another program starts its JVM";
+    }
+    if (origins_or_null->phase == ORIGINS_WAITING) {
+        return "its command has flags for class data sharing, or no class path";
+    }
+    if (origins_start(origins_or_null)) {
+        return NULL;
+    }
+    if (port_map_is_used()) {
+        return "there are no namespaces";
+    }
+    const char *line = process_log_read(origins_or_null->spawn.log, &hosted->texts, 1);
+    return text_format(&hosted->texts,
+                       "its JVM cannot be forked: %s",
+                       words_printable(&hosted->texts, words_trim(bytes_of_text(line))));
 }
 
 const char *rehearsal_run(struct hosted *hosted)
 {
+    CHECK(hosted->worker_or_null != NULL);
     struct origins *origins = origins_of(hosted);
-    CHECK(origins != NULL);
-    origins->has_rehearsed = true;
-    if (!origins_start(origins)) {
-        return port_map_is_used() ? "there are no namespaces" : "its JVM cannot be forked";
+    hosted->worker_or_null->start_cache.origins.has_rehearsed = true;
+    const char *obstacle = why_no_origin(hosted, origins);
+    if (obstacle != NULL) {
+        return obstacle;
     }
     /* These runs leave no note, and their failures do not end the check. Like twins, they get no twins. */
     struct board *shared = hosted->board;
@@ -159,7 +184,7 @@ const char *rehearsal_run(struct hosted *hosted)
     CHECK(hosted->board != NULL);
     hosted->board->is_silent = true;
     hosted->worker_or_null->twins.is_running = true;
-    const char *obstacle = rehearse(hosted, origins);
+    obstacle = rehearse(hosted, origins);
     hosted->worker_or_null->twins.is_running = false;
     board_destroy(hosted->board);
     hosted->board = shared;

@@ -13,8 +13,8 @@ struct hosted;
 /* Whether it is a worker or job whose command starts a JVM directly. */
 bool rehearsal_applies(const struct hosted *hosted);
 
-/* Whether it also has what a fork needs, and rehearsal_run has not been called. */
-bool rehearsal_is_possible(const struct hosted *hosted);
+/* Whether it runs in a JVM, the user allows a rehearsal, and rehearsal_run has not been called. */
+bool rehearsal_is_due(const struct hosted *hosted);
 
 /* Call between runs. Returns NULL if the processes that are forked from now on get rehearsed attempts,
  * and otherwise why they do not. */

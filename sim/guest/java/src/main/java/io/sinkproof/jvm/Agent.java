@@ -117,6 +117,8 @@ public final class Agent {
     jvm.addTransformer(new SpringQuirks());
     WorkerCalls.install(jvm);
     patch(jvm);
+    IdentityHashes.coverSelectors();
+    jvm.addTransformer(new FixedRates());
     ForkServer.serveIfWanted(jvm, stem);
     Seeds.restartFromShim();
     WorkerLines.install(jvm);

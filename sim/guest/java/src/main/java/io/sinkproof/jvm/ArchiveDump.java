@@ -9,6 +9,7 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -36,12 +37,9 @@ public final class ArchiveDump {
 
   private ArchiveDump() {}
 
-  /** Takes the stem of the first run's files. The exit status is 0 if the archive may be used. */
+  /** Takes the stem of the first run's files, and the file of flags that gets a usable archive. */
   public static void main(String[] args) throws IOException, InterruptedException {
     String stem = args[0];
-    if (!Files.exists(Path.of(stem + ".jars"))) {
-      System.exit(Files.exists(Path.of(stem + ".flags")) ? 0 : 1);
-    }
     String jars = Files.readString(Path.of(stem + ".jars"));
     Set<String> versioned = versionedClasses(jars);
     List<String> wanted = new ArrayList<>();
@@ -52,7 +50,10 @@ public final class ArchiveDump {
       }
     }
     Files.write(Path.of(stem + ".wanted"), wanted, ISO_8859_1);
-    System.exit(dump(stem, jars) && !hasLoadedAny(stem, versioned) ? 0 : 1);
+    if (dump(stem, jars) && !hasLoadedAny(stem, versioned)) {
+      String flag = "\"-XX:SharedArchiveFile=" + stem + ".jsa\"";
+      Files.write(Path.of(args[1]), List.of(flag), StandardOpenOption.APPEND);
+    }
   }
 
   /** That JVM has no agent, so the archive gets no patched class. */

@@ -95,13 +95,11 @@ final class ClassArchive {
     int jars = (int) entries.stream().takeWhile(Files::isRegularFile).count();
     List<Path> archived = entries.stream().limit(jars).map(Path::toAbsolutePath).toList();
     // A Flink job starts too few JVMs to pay for an archive.
-    boolean hasArchive = WorkerCode.JOB_MAIN == null;
-    if (hasArchive) {
+    if (WorkerCode.JOB_MAIN == null) {
       Files.writeString(Path.of(stem + ".jars"), joined(archived));
     }
     writeFlags(
         stem + ".flags",
-        hasArchive ? "-XX:SharedArchiveFile=" + stem + ".jsa" : "-Xshare:auto",
         "-D" + STEM + "=" + stem,
         "-D" + GIVEN + "=" + given,
         "-D" + ARCHIVED + "=" + joined(entries));

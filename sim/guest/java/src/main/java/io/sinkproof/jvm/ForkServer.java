@@ -38,8 +38,12 @@ final class ForkServer {
       return;
     }
     String refusal = System.getenv("SINKPROOF_NO_FORK");
-    if (stem == null || mayChangeClasses() || refusal != null && !refusal.isEmpty()) {
-      Runtime.getRuntime().halt(0);
+    if (refusal != null && !refusal.isEmpty()) {
+      refuse("its launcher sets SINKPROOF_NO_FORK");
+    } else if (stem == null) {
+      refuse("its class path is not that of its first start");
+    } else if (mayChangeClasses()) {
+      refuse("it has another agent, its own system class loader, or an @ file of arguments");
     }
     StartValues.install(jvm);
     if (WorkerCode.JOB_MAIN != null) {
@@ -63,6 +67,12 @@ final class ForkServer {
       System.gc();
     }
     StartValues.renew();
+  }
+
+  /** The check shows the last line of the log. */
+  private static void refuse(String cause) {
+    System.err.println(cause);
+    Runtime.getRuntime().halt(0);
   }
 
   private static void warmUpFlink() {

@@ -8,6 +8,7 @@ import static org.objectweb.asm.Opcodes.SWAP;
 import java.lang.instrument.ClassFileTransformer;
 import java.lang.instrument.Instrumentation;
 import java.lang.instrument.UnmodifiableClassException;
+import java.nio.channels.SelectionKey;
 import java.security.ProtectionDomain;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,7 +31,15 @@ final class IdentityHashes implements ClassFileTransformer {
   private static final ClassLoader PLATFORM = ClassLoader.getPlatformClassLoader();
   private static final Map<Object, Integer> DRAWN = new WeakHashMap<>();
 
+  private static boolean coversSelectors;
+
   private IdentityHashes() {}
+
+  /** A server takes its ready connections from a HashSet, in the order of their keys' hashes. */
+  static void coverSelectors() throws ClassNotFoundException {
+    Class.forName(SelectionKey.class.getName()); // Loading it later would use these maps.
+    coversSelectors = true;
+  }
 
   /** The agent's bridge must lead to {@link #of}. */
   static void install(Instrumentation jvm) throws UnmodifiableClassException {
@@ -52,7 +61,8 @@ final class IdentityHashes implements ClassFileTransformer {
       return isOutsideJdk ? constant.name().hashCode() : System.identityHashCode(key);
     }
     int hash = key.hashCode();
-    return isOutsideJdk && hash == System.identityHashCode(key) ? drawn(key) : hash;
+    boolean isNew = isOutsideJdk || coversSelectors && key instanceof SelectionKey;
+    return isNew && hash == System.identityHashCode(key) ? drawn(key) : hash;
   }
 
   static synchronized boolean hasDrawn(Object key) {

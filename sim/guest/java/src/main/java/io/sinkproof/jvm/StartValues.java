@@ -10,11 +10,15 @@ import org.objectweb.asm.Opcodes;
 /**
  * Gives each fork of a JVM what a new JVM would take from the clock: its start time and uptime, the
  * id of its MBean server, and the order in which {@code Set.of} and {@code Map.of} iterate.
+ *
+ * <p>The JDK's HTTP client reads the wall clock once, and rounds the expiry of idle connections to
+ * its seconds. That reading would outlive a rehearsal, so it gets the monotonic clock instead.
  */
 final class StartValues implements ClassFileTransformer {
   private static final String RUNTIME = "sun/management/RuntimeImpl";
   private static final String BEAN_SERVER = "javax/management/MBeanServerDelegate";
   private static final String COLLECTIONS = "java/util/ImmutableCollections";
+  private static final String HTTP_CLOCK = "jdk/internal/net/http/common/TimeSource$NanoSource";
 
   private static long startMillis;
   private static long startNanos;
@@ -47,7 +51,10 @@ final class StartValues implements ClassFileTransformer {
   public byte[] transform(
       ClassLoader loader, String name, Class<?> old, ProtectionDomain domain, byte[] bytes) {
     if (name == null
-        || !(name.equals(RUNTIME) || name.equals(BEAN_SERVER) || name.startsWith(COLLECTIONS))) {
+        || !(name.equals(RUNTIME)
+            || name.equals(BEAN_SERVER)
+            || name.equals(HTTP_CLOCK)
+            || name.startsWith(COLLECTIONS))) {
       return null;
     }
     return new MethodPatch() {
@@ -84,6 +91,10 @@ final class StartValues implements ClassFileTransformer {
       if (isInterface && method.equals("getUptime")) {
         mv.visitInsn(Opcodes.POP);
         Bridge.START_VALUE.call(mv, method);
+      } else if (owner.equals("java/time/Instant") && method.equals("now")) {
+        mv.visitInsn(Opcodes.LCONST_0);
+        mv.visitMethodInsn(opcode, "java/lang/System", "nanoTime", "()J", false);
+        mv.visitMethodInsn(opcode, owner, "ofEpochSecond", "(JJ)Ljava/time/Instant;", false);
       } else {
         super.visitMethodInsn(opcode, owner, method, type, isInterface);
       }
