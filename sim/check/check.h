@@ -24,6 +24,8 @@ struct check {
     void *shrunk_or_null;                  /* see minimize_reserve */
     struct comparison *comparison_or_null; /* with --base */
     struct seed_list chosen;               /* in place of the default budget, unless it is empty */
+    /* Asked whenever the number of runs has doubled. True ends the search. */
+    bool (*has_enough_or_null)(struct check *check);
 };
 
 /* End the workers, and release what the stages have kept. */

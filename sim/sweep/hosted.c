@@ -52,7 +52,7 @@ static void stop(struct hosted *hosted)
     buffer_fini(&hosted->endpoints);
 }
 
-void hosted_lend_child(struct hosted *hosted)
+static void lend_child(struct hosted *hosted)
 {
     if (hosted->launch.spares_or_null != NULL && !hosted_has_failed(hosted) &&
         !hosted->is_spoiled && !hosted->is_worn && hosted->run.world == NULL) {
@@ -63,7 +63,7 @@ void hosted_lend_child(struct hosted *hosted)
 
 static void release(struct hosted *hosted)
 {
-    hosted_lend_child(hosted);
+    lend_child(hosted);
     real_server_detach(hosted);
     user_reader_detach(hosted);
     decoder_detach(&hosted->type.terms);
@@ -318,7 +318,7 @@ static enum status describe(struct hosted *hosted, const struct options *options
     }
     const bool repeats = hosted->board->sample_capacity > 0;
     if (!repeats) {
-        hosted_lend_child(hosted);
+        lend_child(hosted);
     }
     spares_stock(&hosted->launch, options->jobs, repeats);
     sides_stock(hosted, repeats);
@@ -368,12 +368,12 @@ try_open(const struct options *options, bool *needs_real_time, struct hosted **h
     return status;
 }
 
-void hosted_stock_spare(const struct options *options)
+void hosted_stock_spares(const struct options *options)
 {
     struct text_pool texts = {0};
     struct launch launch = {0};
     if (launch_prepare(&texts, options, engine_of(options, options->sink), &launch) == NULL) {
-        spares_stock(&launch, 1, false);
+        spares_stock(&launch, 1 + options->jobs, false);
     }
     launch_release(&launch);
     text_pool_fini(&texts);

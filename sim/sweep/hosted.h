@@ -37,11 +37,8 @@ void hosted_ensure_started(struct hosted *hosted);
 /* Between runs: make the next one in a child that has made no other. */
 void hosted_want_fresh_child(struct hosted *hosted);
 
-/* Between runs: let a process that is forked later borrow the child, if that is a spare (spares.h). */
-void hosted_lend_child(struct hosted *hosted);
-
-/* Have a spare wait for a process that is forked later, and that opens options->sink. */
-void hosted_stock_spare(const struct options *options);
+/* Have spares (spares.h) wait for a process that is forked later and opens options->sink, and for its workers. */
+void hosted_stock_spares(const struct options *options);
 
 const struct sink_type *hosted_sink(const struct hosted *hosted);
 struct board *hosted_board(const struct hosted *hosted);

@@ -86,6 +86,27 @@ static json_t *methods_of(const struct code code)
     return code.json_or_null == NULL ? NULL : json_loads(code.json_or_null, 0, NULL);
 }
 
+/* Adds the lines that the base has run to the peer's copy of the ledger. */
+static struct code add_code(struct session *session, struct code code)
+{
+    change_ledger_add_code(session->options->ledger_or_null->removals_or_null, &code);
+    return code;
+}
+
+static struct code code_of_search(struct session *session)
+{
+    hosted_ensure_started(session->hosted_or_null);
+    return add_code(session,
+                    line_coverage_of_sweep(session->hosted_or_null, &session->texts, NULL));
+}
+
+static bool has_run_removals(struct check *check)
+{
+    struct session *session = check->generator->session;
+    (void)code_of_search(session);
+    return !change_ledger_lacks_line(session->options->ledger_or_null->removals_or_null);
+}
+
 static struct seed_list seeds_of(struct text_pool *texts, json_t *array_or_null)
 {
     const uint32_t count = (uint32_t)json_array_size(array_or_null);
@@ -105,7 +126,10 @@ static void plan_search(struct check *check, struct options *options, json_t *qu
         const struct seed_list favoured = seeds_of(texts, json_object_get(question, "favoured"));
         generator_favour(check->generator, favoured.items, favoured.count);
         check->chosen = seeds_of(texts, json_object_get(question, "chosen"));
-    } else if (stages_include_all(options)) {
+    } else {
+        check->has_enough_or_null = has_run_removals;
+    }
+    if (check->has_enough_or_null != NULL && stages_include_all(options)) {
         options->seeds = (struct seed_range){1, pilot_plain_seeds(check->generator)};
         options->given[OPTION_SEEDS] = options->given[OPTION_CHECKLIST] = true;
     }
@@ -117,14 +141,10 @@ static void plan_search(struct check *check, struct options *options, json_t *qu
 static json_t *answer_search(struct check_subject *subject, json_t *question)
 {
     struct session *session = &subject->session;
-    struct hosted *hosted = session->hosted_or_null;
     struct check *check = text_memory(&session->texts, 1, sizeof *check);
     struct check_evidence *evidence = text_memory(&session->texts, 1, sizeof *evidence);
     check->generator = &subject->generator;
     plan_search(check, &subject->options, question);
-    if (hosted != NULL) {
-        hosted_lend_child(hosted);
-    }
     (void)!schedule_run(check, evidence);
     check_close_search(check);
     const struct summary *summary = &evidence->sweep.summary;
@@ -133,10 +153,8 @@ static json_t *answer_search(struct check_subject *subject, json_t *question)
         (void)json_array_append_new(json_object_get(reply, "accepted"),
                                     json_integer((json_int_t)summary->accepted[i].runs));
     }
-    if (hosted != NULL) {
-        hosted_ensure_started(hosted);
-        (void)json_object_set_new(
-            reply, "methods", methods_of(line_coverage_of_sweep(hosted, &session->texts, NULL)));
+    if (session->hosted_or_null != NULL) {
+        (void)json_object_set_new(reply, "methods", methods_of(code_of_search(session)));
     }
     return reply;
 }
@@ -161,8 +179,10 @@ static json_t *answer(struct check_subject *subject, json_t *question)
     return json_pack(
         "{s:o*,s:b,s:o,s:b,s:b}",
         "methods",
-        hosted == NULL ? NULL
-                       : methods_of(line_coverage_since_reset(hosted, &subject->session.texts)),
+        hosted == NULL
+            ? NULL
+            : methods_of(add_code(&subject->session,
+                                  line_coverage_since_reset(hosted, &subject->session.texts))),
         "takes_rows",
         takes_rows,
         "digests",
@@ -179,6 +199,7 @@ static struct options options_of_base(const struct options *checked)
     options.table = checked->table;
     options.given[OPTION_TLS] = checked->given[OPTION_TLS];
     options.spares_or_null = checked->spares_or_null;
+    options.ledger_or_null = checked->ledger_or_null;
     return options;
 }
 
@@ -221,15 +242,15 @@ static void serve(int socket, const struct options *checked)
 
 /* --- in the check ------------------------------------------------------------------------------ */
 
-/* A JVM that the peer started would end with it. The peer reports whatever prevents this. */
-static void stock_spare(const struct options *checked)
+/* A JVM that the peer or its workers started would end with them. The peer reports whatever prevents this. */
+static void stock_spares(const struct options *checked)
 {
     struct text_pool texts = {0};
     struct options options = options_of_base(checked);
     if (checked->ledger_or_null->build.kind == BASE_FLINK &&
         checked->ledger_or_null->adjust(&texts, &options) == NULL) {
         options.sink = options.arguments[0];
-        hosted_stock_spare(&options);
+        hosted_stock_spares(&options);
     }
     text_pool_fini(&texts);
 }
@@ -237,7 +258,7 @@ static void stock_spare(const struct options *checked)
 void peer_start(struct base_peer *peer, const struct options *options)
 {
     int ends[2];
-    stock_spare(options);
+    stock_spares(options);
     *peer = (struct base_peer){.errors = tmpfile(), .is_gone = true};
     if (peer->errors == NULL || socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends) != 0) {
         return;

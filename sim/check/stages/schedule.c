@@ -42,6 +42,7 @@ struct schedule {
     struct trial_plan plan;
     bool seeds_take_turns;
     uint64_t work[SOURCE_COUNT];
+    uint64_t runs_when_asked;
     struct pacing pacing;
 };
 
@@ -179,6 +180,17 @@ static enum status take_turn(struct schedule *schedule, enum source_kind kind)
     return status;
 }
 
+static void ask_for_enough(struct schedule *schedule)
+{
+    struct check *check = schedule->check;
+    const uint64_t runs = check->stages.summary->runs;
+    if (check->has_enough_or_null != NULL &&
+        runs >= 2 * schedule->runs_when_asked + TURN_RUNS_MAX) {
+        schedule->runs_when_asked = runs;
+        check->stages.has_enough = check->has_enough_or_null(check);
+    }
+}
+
 /* The time limit never cuts a window short, because half a search would misjudge it. */
 static enum status take_turns(struct schedule *schedule)
 {
@@ -191,6 +203,7 @@ static enum status take_turns(struct schedule *schedule)
                                 !checklist_is_done(schedule->checklist_or_null),
                             seeds_left(schedule));
         status = take_turn(schedule, next_source(schedule));
+        ask_for_enough(schedule);
         look_ahead(schedule);
     }
     return status;
@@ -231,9 +244,10 @@ static enum status finish_seeds(const struct schedule *schedule, struct check_ev
     const struct options *options = check->generator->session->options;
     const struct trial_plan plan = schedule->plan;
     const struct sweep *sweep = check->stages.sweep;
-    const bool runs_rest =
-        stages_include_seeds(options) && !summary_breaks(&sweep->summary, plan.stop_oracles) &&
-        !pacing_has_enough(&schedule->pacing) && pacing_ms_left(&schedule->pacing) > 0;
+    const bool runs_rest = stages_include_seeds(options) && !check->stages.has_enough &&
+                           !summary_breaks(&sweep->summary, plan.stop_oracles) &&
+                           !pacing_has_enough(&schedule->pacing) &&
+                           pacing_ms_left(&schedule->pacing) > 0;
     const enum status status = trial_finish(check, plan, runs_rest);
     evidence->has_seeds = runs_rest || sweep->seeds_taken > 0;
     evidence->seeds = plan.seeds;

@@ -91,7 +91,8 @@ bool stages_are_over(const struct stages *stages)
     const struct session *session = stages->generator->session;
     const uint64_t ending =
         summary_stop_oracles(session->options->stop_at) | UINT64_C(1) << SUMMARY_ORACLE_HANG;
-    return interrupt_is_pending() || summary_breaks(stages->summary, ending) ||
+    return stages->has_enough || interrupt_is_pending() ||
+           summary_breaks(stages->summary, ending) ||
            (session->hosted_or_null != NULL &&
             hosted_board(session->hosted_or_null)->failure[0] != '\0');
 }

@@ -26,6 +26,7 @@ struct stages {
     struct unconfirmed *unconfirmed_or_null; /* findings/unconfirmed.h */
     struct failing_cell *failing_cells_or_null; /* findings/failing_cells.h */
     bool tries_remedy;                          /* its findings are no news */
+    bool has_enough;                            /* see struct check */
 };
 
 /* A choice that a run asks for. */
