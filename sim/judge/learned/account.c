@@ -282,9 +282,12 @@ static void update_line(struct account *account, record_id record)
     line->garbled_or_null = NULL;
     line->missing_or_null = NULL;
     line->is_skipped = false;
-    line->is_dead_letter = letters_make_up_for(&letters, NULL);
     struct letters declared = letters;
     declared.declared_by_or_null = account->reference;
+    /* A letter outside the declared places excuses nothing, so the totals must have its message. */
+    const bool needs_declared = account->reference->flags.dead_letters != NULL &&
+                                sample->is_counted && !sample->has_selection;
+    line->is_dead_letter = letters_make_up_for(needs_declared ? &declared : &letters, NULL);
     /* A total does not tell whether it has this message. */
     line->is_diverted = line->is_dead_letter && sample_needs_no_row(sample);
     line->is_in_declared_place = !line->is_diverted || letters_make_up_for(&declared, NULL);

@@ -312,11 +312,9 @@ replace(struct api_server *server, struct text_pool *texts, const struct call *c
     const bool has_key = call->entry_or_null != NULL && call->key.size > 0 &&
                          call->entry_or_null->response.key_or_null != NULL;
     effect.key = 0;
-    effect.url_or_null = text_format(&server->texts,
-                                     "%s%s%s",
-                                     text_copy(texts, call->url),
-                                     has_key ? "#" : "",
-                                     has_key ? text_copy(texts, call->key) : "");
+    const char *url = text_copy(&server->texts, call->url);
+    effect.url_or_null =
+        has_key ? text_format(&server->texts, "%s#%016" PRIx64, url, digest_bytes(call->key)) : url;
     effect.id = digest_bytes(bytes_of_text(effect.url_or_null));
     struct stored_call *known = resource_at(server, bytes_of_text(effect.url_or_null));
     effect.version += known == NULL ? 0 : known->version;
