@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.management.JMException;
@@ -81,7 +82,12 @@ final class SharedState {
   /** Takes the paths of the classes that the first run loaded. */
   SharedState(Set<String> loaded) throws ReflectiveOperationException {
     keepContent(System.getProperties());
+    // Threads that a job's warm-up has left in the common pool go on, and so must their pool.
+    boolean isPoolInUse = ForkJoinPool.commonPool().getPoolSize() > 0;
     for (String line : FIELDS) {
+      if (isPoolInUse && line.contains("/ForkJoinPool ")) {
+        continue;
+      }
       List<String> words = List.of(line.split(" "));
       String end = words.get(0);
       boolean isOfJdk = end.startsWith("java/") || end.startsWith("sun/");
