@@ -35,9 +35,9 @@ import static org.objectweb.asm.Opcodes.V17;
 import io.sinkproof.jvm.quirks.BigQueryQuirks;
 import io.sinkproof.jvm.quirks.BigtableQuirks;
 import io.sinkproof.jvm.quirks.CaffeineQuirks;
-import io.sinkproof.jvm.quirks.GaxWatchdog;
 import io.sinkproof.jvm.quirks.KafkaBackoff;
 import io.sinkproof.jvm.quirks.KafkaMetricTimer;
+import io.sinkproof.jvm.quirks.PeriodicTasks;
 import io.sinkproof.jvm.quirks.SpannerQuirks;
 import io.sinkproof.jvm.quirks.SpringQuirks;
 import io.sinkproof.jvm.quirks.TrustStoreQuirks;
@@ -118,7 +118,7 @@ public final class Agent {
     WorkerCalls.install(jvm);
     patch(jvm);
     IdentityHashes.coverSelectors();
-    jvm.addTransformer(new FixedRates());
+    jvm.addTransformer(new PeriodicTasks(PeriodicTasks.OF_WORKERS));
     ForkServer.serveIfWanted(jvm, stem);
     Seeds.restartFromShim();
     WorkerLines.install(jvm);
@@ -134,7 +134,7 @@ public final class Agent {
     jvm.addTransformer(new BigQueryQuirks());
     jvm.addTransformer(new CaffeineQuirks());
     jvm.addTransformer(new DefaultGenerators());
-    jvm.addTransformer(new GaxWatchdog());
+    jvm.addTransformer(new PeriodicTasks(PeriodicTasks.WATCHDOGS));
     jvm.addTransformer(new KafkaMetricTimer());
     jvm.addTransformer(new Signatures());
     jvm.addTransformer(new TrustStoreQuirks());

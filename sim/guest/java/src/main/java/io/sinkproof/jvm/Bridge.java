@@ -5,8 +5,6 @@ import static org.objectweb.asm.Opcodes.ACC_STATIC;
 import static org.objectweb.asm.Opcodes.ALOAD;
 import static org.objectweb.asm.Opcodes.GETSTATIC;
 import static org.objectweb.asm.Opcodes.INVOKEINTERFACE;
-import static org.objectweb.asm.Opcodes.LLOAD;
-import static org.objectweb.asm.Opcodes.LSTORE;
 import static org.objectweb.asm.Opcodes.SWAP;
 import static org.objectweb.asm.Opcodes.V17;
 
@@ -19,7 +17,6 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongBinaryOperator;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.objectweb.asm.ClassWriter;
@@ -47,8 +44,6 @@ public enum Bridge {
   START_VALUE(ToLongFunction.class, (ToLongFunction<String>) StartValues::of),
   THREAD_STARTS(Consumer.class, (Consumer<Thread>) Rehearsal::threadStarts),
   PROCESS_ENDS(Runnable.class, (Runnable) Rehearsal::processEnds),
-  NEXT_TICK_NANOS(LongBinaryOperator.class, (LongBinaryOperator) FixedRates::nextNanos),
-  NEXT_TICK_MILLIS(LongBinaryOperator.class, (LongBinaryOperator) FixedRates::nextMillis),
   SIGN(BiFunction.class, (BiFunction<byte[], Object, byte[]>) Signatures::sign),
   FETCH_PROBES(Function.class, (Function<String, boolean[]>) Probes::of);
 
@@ -97,16 +92,6 @@ public enum Bridge {
   void callOnTop(MethodVisitor code) {
     code.visitFieldInsn(GETSTATIC, OWNER, name(), Type.getDescriptor(type));
     code.visitInsn(SWAP);
-    invoke(code);
-  }
-
-  /** Inserts the call, with the two longs on top of the stack. It needs four free locals. */
-  void callOnTwoLongs(MethodVisitor code, int firstFree) {
-    code.visitVarInsn(LSTORE, firstFree + 2);
-    code.visitVarInsn(LSTORE, firstFree);
-    code.visitFieldInsn(GETSTATIC, OWNER, name(), Type.getDescriptor(type));
-    code.visitVarInsn(LLOAD, firstFree);
-    code.visitVarInsn(LLOAD, firstFree + 2);
     invoke(code);
   }
 
