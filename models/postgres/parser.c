@@ -119,6 +119,12 @@ struct pg_column *pg_find_column(struct pg_statement *statement, struct bytes na
     if (pg_is_among(name, "xmin|xmax|ctid|tableoid")) {
         pg_fail(statement->work, PG_NOT_MODELLED, "system columns");
     }
+    /* SQL calls these functions without parentheses, so they look like columns. */
+    if (pg_is_among(name,
+                    "current_catalog|current_date|current_role|current_schema|current_time|"
+                    "localtime|localtimestamp|session_user|user")) {
+        pg_fail(statement->work, PG_NOT_MODELLED, "the function %.*s", FORMAT_BYTES(name));
+    }
     pg_fail(statement->work, "42703", "column \"%.*s\" does not exist", FORMAT_BYTES(name));
     return NULL;
 }

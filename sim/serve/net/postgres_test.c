@@ -314,6 +314,7 @@ static void a_refusal_names_the_statement(void **state)
                                           "SET synchronous_commit = off",
                                           "SELECT md5(id) FROM t",
                                           "SELECT 1 FROM pg_class",
+                                          "SELECT current_catalog",
                                           "CREATE TABLE u (a int REFERENCES t)"};
     for (size_t i = 0; i < ARRAY_COUNT(refused); i++) {
         struct server server;
