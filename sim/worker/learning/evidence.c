@@ -112,6 +112,12 @@ static void add_lacks(const struct learning *learning, struct trial_evidence *ev
 {
     struct text_pool *texts = learning->texts;
     const struct worker *worker = learning->worker;
+    if (worker->go.refusal_or_null != NULL) {
+        add(texts,
+            &evidence->facts,
+            "time:",
+            text_format(texts, "real, because %s", worker->go.refusal_or_null));
+    }
     if (worker->resources.problem[0] != '\0') {
         add(texts, &evidence->facts, "lacks:", worker_runs_lack(learning->worker));
     }
