@@ -103,7 +103,7 @@ static bool is_of_other_protocol(uint16_t port)
         {7687, 7687},                           /* Neo4j */
         {8020, 8020},                           /* HDFS */
         {8883, 8883},                           /* MQTT */
-        {9000, 9000},                           /* ClickHouse, HDFS and MinIO */
+        {9000, 9000},                           /* ClickHouse and HDFS */
         {9042, 9042},                           /* Cassandra */
         {11211, 11211},                         /* memcached */
         {26379, 26379},                         /* Redis Sentinel */
@@ -138,7 +138,8 @@ const struct sockaddr *remote_hosts_route(int fd,
     if (name != NULL && (port == 25 || port == 465 || port == 587 || port == 2525)) { /* SMTP */
         return on_loopback(broker, port == 2525 ? 587 : port);
     }
-    if (name != NULL && socket_is_stream(fd) && !is_of_other_protocol(port)) {
+    const bool is_minio = name != NULL && port == 9000 && strstr(name, "minio") != NULL;
+    if (name != NULL && socket_is_stream(fd) && (is_minio || !is_of_other_protocol(port))) {
         return on_loopback(broker, API_PORT);
     }
     if (name != NULL || decision.reach == REACH_OUTSIDE) {
