@@ -10,9 +10,9 @@ import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.Remapper;
 
 /**
- * Lets a library's periodic task run once after a leap of the clock. It would otherwise run once for
- * every period that was skipped, and see the same each time. Any other timer may count its ticks,
- * so it makes up for them all.
+ * Lets a library's periodic task run once after a leap of the clock. It would otherwise run once
+ * for every period that was skipped, and see the same each time. Any other timer may count its
+ * ticks, so it makes up for them all.
  */
 public final class PeriodicTasks implements ClassFileTransformer {
   /** The ends of names, since a shaded copy has a longer one. */
