@@ -245,6 +245,7 @@ const char *worker_rules_gaps(const struct worker_terms *terms)
                  "runs in real time (--seeds adds the first)\noutages of more "
                  "than " WORKER_REAL_TIME_OUTAGE_CALLS " calls in the checklist\n"
                  "failed connections, lasting silence, and tokens that fail or expire\n"
+                 "calls to hosts that --setup does not name, which fail unseen in real time\n"
                : "values that are wrong without faults too\n";
 }
 
