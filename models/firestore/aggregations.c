@@ -1,4 +1,4 @@
-/* RunAggregationQuery: counts, sums and averages over the result of a query (FS-12). */
+/* RunAggregationQuery: counts, sums and averages over the result of a query (FI-12). */
 #include "models/firestore/state.h"
 
 #include <inttypes.h>
@@ -33,7 +33,7 @@ static struct firestore_value result_of(const struct total *total, bool is_avera
 {
     const double sum =
         (double)total->wraps * TWO_TO_64 + (double)(int64_t)total->low + total->inexact;
-    CLAUSE_APPLIES("FS-12");
+    CLAUSE_APPLIES("FI-12");
     if (is_average) {
         return total->count == 0 ? (struct firestore_value){.has_null_value = true}
                                  : fs_double(sum / total->count);
@@ -59,7 +59,7 @@ static struct port_list fields_of(struct firestore *model, struct port_list aggr
         fields[count] = field_or_null(aggregations.items[i]);
         count += fields[count] != NULL;
     }
-    CLAUSE_APPLIES("FS-22");
+    CLAUSE_APPLIES("FI-22");
     return (struct port_list){fields, count};
 }
 

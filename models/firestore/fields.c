@@ -79,7 +79,7 @@ static bool accept_array(struct firestore *model,
 static bool accept(struct firestore *model, struct firestore_value *value, uint32_t depth)
 {
     if (depth >= FS_DEPTH_MAX) {
-        CLAUSE_APPLIES("FS-07");
+        CLAUSE_APPLIES("FI-07");
         return FS_INVALID(model, "A field is nested more than %u levels deep.", FS_DEPTH_MAX);
     }
     if (value->map_value != NULL) {

@@ -79,7 +79,7 @@ static bool check_request(struct firestore *model, const struct model_request *r
         return FS_FAIL(model, PORT_DEADLINE_EXCEEDED, "A deadline was exceeded on the server.");
     }
     if (port_encoded_size(request->method->request, request->payload) > REQUEST_SIZE_MAX) {
-        CLAUSE_APPLIES("FS-07");
+        CLAUSE_APPLIES("FI-07");
         return FS_INVALID(
             model, "Request payload size exceeds the limit: %zu bytes.", REQUEST_SIZE_MAX);
     }

@@ -1,4 +1,4 @@
-/* The size of a document and the number of its index entries, as Firestore counts them (FS-07, FS-23). */
+/* The size of a document and the number of its index entries, as Firestore counts them (FI-07, FI-23). */
 #include "models/firestore/state.h"
 
 #define DOCUMENT_SIZE_MAX (((size_t)1 << 20) - 4)
@@ -106,7 +106,7 @@ bool fs_check_limits(struct firestore *model, const struct firestore_document *d
     const size_t size =
         size_of_name(document->name) + size_of_fields(document->fields) + DOCUMENT_EXTRA;
     if (size > DOCUMENT_SIZE_MAX) {
-        CLAUSE_APPLIES("FS-07");
+        CLAUSE_APPLIES("FI-07");
         return FS_INVALID(model,
                           "Document '%.*s' cannot be written because it exceeds the maximum "
                           "allowed size of 1,048,576 bytes.",
@@ -124,7 +124,7 @@ bool fs_check_limits(struct firestore *model, const struct firestore_document *d
     /* Each entry stands for at least a byte, so a small document needs no count. */
     if (size > INDEX_ENTRIES_MAX &&
         count_index_entries(model, document->fields) > INDEX_ENTRIES_MAX) {
-        CLAUSE_APPLIES("FS-23");
+        CLAUSE_APPLIES("FI-23");
         return FS_INVALID(
             model, "too many index entries for entity %.*s", FORMAT_BYTES(document->name));
     }

@@ -45,7 +45,7 @@ bool fs_check_id(struct firestore *model, struct bytes id)
         problem = "is longer than 1500 bytes";
     } else if (fs_is_reserved(id) || bytes_equal(id, BYTES_LITERAL(".")) ||
                bytes_equal(id, BYTES_LITERAL(".."))) {
-        CLAUSE_APPLIES("FS-07");
+        CLAUSE_APPLIES("FI-07");
         problem = "is reserved";
     }
     return problem == NULL ||

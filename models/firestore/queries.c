@@ -1,4 +1,4 @@
-/* Structured queries: which are valid, which documents they select, and in which order (FS-11). Every
+/* Structured queries: which are valid, which documents they select, and in which order (FI-11). Every
  * index that a query needs is taken to exist. */
 #include "models/firestore/state.h"
 
@@ -144,7 +144,7 @@ static bool add_part(struct firestore *model, struct filter *filter, const struc
         filter->any_count =
             part->any_count > filter->any_count ? part->any_count : filter->any_count;
     }
-    CLAUSE_APPLIES("FS-25");
+    CLAUSE_APPLIES("FI-25");
     if (filter->any_count > 1) {
         return FS_INVALID(model, "A disjunction can have only one ARRAY_CONTAINS_ANY filter.");
     }
@@ -469,7 +469,7 @@ fs_run_query(struct firestore *model, const struct fs_query *query, int64_t time
         rows[count] = row_or_null(model, query, all.items[i]);
         count += rows[count] != NULL;
     }
-    CLAUSE_APPLIES("FS-11");
+    CLAUSE_APPLIES("FI-11");
     scratch_sort(&model->scratch, rows, count, compare_rows);
     *skipped = (uint32_t)query->given->offset < count ? (uint32_t)query->given->offset : count;
     count -= *skipped;

@@ -192,7 +192,7 @@ bool fs_handle_list_documents(struct firestore *model, const void *payload)
         return false;
     }
     fs_lock_query(model, &view, request->parent, &query);
-    CLAUSE_APPLIES("FS-24");
+    CLAUSE_APPLIES("FI-24");
     const int32_t asked = request->page_size > 0 ? request->page_size : PAGE_SIZE_DEFAULT;
     const struct page page = page_of(
         model,

@@ -37,7 +37,7 @@ bool fs_fail_as(struct firestore *model, enum fs_transaction_state state)
         return FS_FAIL(
             model, PORT_ABORTED, "Too much contention on these documents. Please try again.");
     }
-    CLAUSE_APPLIES("FS-16 FS-19");
+    CLAUSE_APPLIES("FI-16 FI-19");
     /* Node's client reruns the transaction if it finds "transaction has expired". */
     return FS_INVALID(model, "The referenced transaction has expired or is no longer valid.");
 }
@@ -46,7 +46,7 @@ static void expire(struct firestore *model, struct fs_transaction *transaction)
 {
     const nanos now = world_now(model->env.world);
     if (now - transaction->begun > LIFETIME_MAX || now - transaction->last_used > IDLE_MAX) {
-        CLAUSE_APPLIES("FS-15");
+        CLAUSE_APPLIES("FI-15");
         fs_end_transaction(model, transaction, FS_CLOSED);
     }
 }
@@ -70,7 +70,7 @@ static bool choose_read_time(struct firestore *model,
                              int64_t *time)
 {
     const int64_t now = fs_read_time(model);
-    CLAUSE_APPLIES("FS-10");
+    CLAUSE_APPLIES("FI-10");
     *time = now;
     if (given_or_null != NULL && !fs_accept_time(model, given_or_null, time)) {
         return false;
@@ -101,7 +101,7 @@ static struct fs_transaction *begin(struct firestore *model,
             tree_find(&model->transactions, options->read_write->retry_transaction);
         made.is_optimistic = options->read_write->concurrency_mode == FIRESTORE_OPTIMISTIC;
         if (retried != NULL) {
-            CLAUSE_APPLIES("FS-18");
+            CLAUSE_APPLIES("FI-18");
             made.rank = retried->rank;
             fs_end_transaction(model, retried, FS_CLOSED);
         }
@@ -240,7 +240,7 @@ bool fs_take_locks(struct firestore *model,
             continue;
         }
         const nanos deadline = holder->locked_since + LOCK_DEADLINE;
-        CLAUSE_APPLIES(now < deadline ? "FS-13" : "FS-17");
+        CLAUSE_APPLIES(now < deadline ? "FI-13" : "FI-17");
         if (holder->rank > rank || holder->is_optimistic || now >= deadline) {
             losers[loser_count++] = holder;
         } else if (deadline > model->waits_until) {

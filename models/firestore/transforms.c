@@ -1,4 +1,4 @@
-/* Field transforms: server timestamps, increments, extremes and the operations on arrays (FS-04). */
+/* Field transforms: server timestamps, increments, extremes and the operations on arrays (FI-04). */
 #include "models/firestore/state.h"
 
 #define MICROS_PER_MS 1000
@@ -105,7 +105,7 @@ bool fs_transform(struct firestore *model,
         if (value == NULL) {
             return false;
         }
-        CLAUSE_APPLIES("FS-04");
+        CLAUSE_APPLIES("FI-04");
         *fields = fs_with_field(model, *fields, path, value);
         items[i] = value->array_value != NULL ? &null_value : value;
     }

@@ -37,7 +37,7 @@ static bool check_precondition(struct firestore *model,
 {
     const struct firestore_document *current = change->after_or_null;
     const struct bytes name = change->node.key;
-    CLAUSE_APPLIES("FS-03");
+    CLAUSE_APPLIES("FI-03");
     if (condition->has_exists && condition->exists && current == NULL) {
         return FS_FAIL(model, PORT_NOT_FOUND, "No document to update: %.*s", FORMAT_BYTES(name));
     }
@@ -81,7 +81,7 @@ static bool update_fields(struct firestore *model,
     if (write->update == NULL) {
         return true;
     }
-    CLAUSE_APPLIES("FS-02");
+    CLAUSE_APPLIES("FI-02");
     if (write->update_mask == NULL) {
         return fs_accept_fields(model, write->update->fields, fields);
     }
@@ -105,7 +105,7 @@ static const struct firestore_document *document_with(struct firestore *model,
 {
     const struct firestore_document *stored = change->before_or_null;
     if (has_fields(stored, fields)) {
-        CLAUSE_APPLIES("FS-05");
+        CLAUSE_APPLIES("FI-05");
         return stored;
     }
     const struct proto_timestamp *now = fs_timestamp(model, time);
@@ -188,7 +188,7 @@ static bool commit_writes(struct firestore *model,
         struct firestore_write_result *result = FS_NEW(model, struct firestore_write_result, 1);
         results[i] = result;
         if (!stage(model, &commit, writes.items[i], result)) {
-            CLAUSE_APPLIES("FS-01");
+            CLAUSE_APPLIES("FI-01");
             return false;
         }
     }
@@ -251,7 +251,7 @@ static struct bytes new_id(struct firestore *model)
     for (uint32_t i = 0; i < NEW_ID_SIZE; i++) {
         id[i] = (uint8_t)letters[digest_mix(digest_fold(random, i)) % (sizeof(letters) - 1)];
     }
-    CLAUSE_APPLIES("FS-06");
+    CLAUSE_APPLIES("FI-06");
     return (struct bytes){id, NEW_ID_SIZE};
 }
 
@@ -331,7 +331,7 @@ static bool stage_batch(struct firestore *model,
 {
     for (uint32_t i = 0; i < writes.count; i++) {
         if (tree_find(&commit->by_name, firestore_name_of(writes.items[i])) != NULL) {
-            CLAUSE_APPLIES("FS-09");
+            CLAUSE_APPLIES("FI-09");
             return FS_INVALID(
                 model, "The same document cannot be written more than once in a single request.");
         }

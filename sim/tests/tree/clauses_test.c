@@ -9,6 +9,8 @@
 #include "sim/os/files.h"
 #include "sinks/base/test.h"
 
+#include <jansson.h>
+
 #include <string.h>
 
 #define FOLDER_MAX 64
@@ -77,6 +79,22 @@ static void every_modelled_clause_has_a_test(void **state)
     assert_int_equal(missing, 0);
 }
 
+/* Reports and `list clauses` look a clause up by its id alone. */
+static void models_agree_on_the_sentence_of_an_id(void **state)
+{
+    json_t *sentences = json_object();
+    (void)state;
+    for (size_t i = 0; i < catalogue_model_count; i++) {
+        for (size_t k = 0; k < catalogue_models[i]->clause_count; k++) {
+            const struct clause *clause = &catalogue_models[i]->clauses[k];
+            const char *earlier = json_string_value(json_object_get(sentences, clause->id));
+            assert_string_equal(clause->sentence, earlier != NULL ? earlier : clause->sentence);
+            json_object_set_new(sentences, clause->id, json_string(clause->sentence));
+        }
+    }
+    json_decref(sentences);
+}
+
 static void applies_one_clause(void **state)
 {
     (void)state;
@@ -137,5 +155,6 @@ static void call_fates_keep_the_meaning_of_status_codes(void **state)
 
 TEST_MAIN(clauses,
           TEST(every_modelled_clause_has_a_test),
+          TEST(models_agree_on_the_sentence_of_an_id),
           TEST(a_test_that_misses_its_clause_is_found),
           TEST_CLAUSES("X-01 X-03 X-04 X-05 X-16", call_fates_keep_the_meaning_of_status_codes))
