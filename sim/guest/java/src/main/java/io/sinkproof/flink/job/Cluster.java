@@ -1,5 +1,6 @@
 package io.sinkproof.flink.job;
 
+import java.lang.reflect.Field;
 import java.net.URLClassLoader;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,10 +22,12 @@ import org.apache.flink.runtime.minicluster.MiniCluster;
 import org.apache.flink.runtime.minicluster.MiniClusterConfiguration;
 import org.apache.flink.runtime.minicluster.MiniClusterJobClient;
 import org.apache.flink.runtime.minicluster.MiniClusterJobClient.JobFinalizationBehavior;
+import org.apache.flink.runtime.rpc.FatalErrorHandler;
 import org.apache.flink.runtime.rpc.RpcSystem;
 import org.apache.flink.runtime.state.CheckpointStorage;
 import org.apache.flink.runtime.state.hashmap.HashMapStateBackend;
 import org.apache.flink.runtime.state.storage.FileSystemCheckpointStorage;
+import org.apache.flink.runtime.taskexecutor.TaskExecutor;
 import org.apache.flink.runtime.taskmanager.Task;
 import org.apache.flink.streaming.api.graph.StreamGraph;
 import org.apache.flink.util.Reference;
@@ -96,11 +99,16 @@ final class Cluster {
     flink.start();
   }
 
-    /** After a fatal error, a MiniCluster shuts its TaskManager down, and starts no other. */
-  void whenTaskManagerEnds(Runnable action) {
+  /**
+   * After a fatal error, such as a task that ignores its cancellation, TaskManagerRunner ends its
+   * process within ten seconds. A MiniCluster would wait for that task, and start no other
+   * TaskManager.
+   */
+  void onFatalError(FatalErrorHandler handler) throws ReflectiveOperationException {
+    Field field = TaskExecutor.class.getDeclaredField("fatalErrorHandler");
+    field.setAccessible(true);
     for (Object manager : (List<?>) Members.field(flink, "taskManagers")) {
-      ((CompletableFuture<?>) Members.call(manager, "getTerminationFuture"))
-          .whenComplete((result, error) -> action.run());
+      field.set(manager, handler);
     }
   }
 

@@ -164,8 +164,8 @@ public final class Launcher {
       Thread.currentThread().setContextClassLoader(loader);
       cluster = new Cluster(volume, loader, given);
       Thread.currentThread().setContextClassLoader(program.loader());
-      cluster.whenTaskManagerEnds(
-          () -> fail(new IllegalStateException("the TaskManager has ended after a fatal error")));
+      cluster.onFatalError(
+          error -> fail(new IllegalStateException("the TaskManager has had a fatal error", error)));
 
       Thread listener = new Thread(this::obey, "sinkproof-orders");
       listener.setDaemon(true);
