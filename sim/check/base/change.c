@@ -30,6 +30,7 @@ static bool have_same(json_t *a, json_t *b, const char *key)
 static bool is_replaced(json_t *old, json_t *new)
 {
     return have_same(old, new, "file") &&
+           json_array_size(json_object_get(old, "conditions")) == 0 &&
            (have_same(old, new, "name") || have_same(old, new, "digest")) &&
            json_array_size(json_object_get(new, "lines")) >=
                json_array_size(json_object_get(old, "lines"));
@@ -127,6 +128,16 @@ const struct code_line *change_find_line(const struct code *code, json_t *method
     return found;
 }
 
+bool change_has_tested(json_t *method, const struct code_line *line)
+{
+    json_t *conditions = json_object_get(method, "conditions");
+    bool has = line->has_run;
+    for (size_t i = 0; i < json_array_size(conditions) && line->lacks_branch; i++) {
+        has &= json_integer_value(json_array_get(conditions, i)) != line->number;
+    }
+    return has;
+}
+
 static bool has_run(const struct code *code, const char *file)
 {
     bool has = false;
@@ -134,6 +145,23 @@ static bool has_run(const struct code *code, const char *file)
         has = code->methods[i].has_run && is_file(code->methods[i].file, file);
     }
     return has;
+}
+
+bool change_is_entered(const struct change *change, const struct code *code)
+{
+    bool is = code->count == 0 || json_array_size(change->others) > 0;
+    for (size_t i = 0; i < json_array_size(change->methods) && !is; i++) {
+        json_t *method = json_array_get(change->methods, i);
+        const json_int_t last = json_integer_value(json_object_get(method, "last"));
+        is = json_object_get(method, "around") == NULL ||
+             (last == 0 && has_run(code, change_text(method, "file")));
+        for (json_int_t at = json_integer_value(json_object_get(method, "first")); at <= last;
+             at++) {
+            const struct code_line *line = change_find_line(code, method, (uint32_t)at);
+            is |= line != NULL && line->has_run;
+        }
+    }
+    return is;
 }
 
 bool change_is_near(json_t *method, const struct code *code)

@@ -6,6 +6,7 @@
  *
  *   file, lines     its source file, and the changed lines; none for a change of the file as a whole
  *   name, first, last, digest   of the method, if it has lines
+ *   conditions      optional: those of the lines that count as run only when each of their branches has
  *   words           a check can reach it only if its target has one of these
  *   is_measured     its lines are counted whenever it is loaded
  *   around          optional: the files of which one must run before it can */
@@ -41,6 +42,12 @@ const char *change_text(json_t *method, const char *key);
 /* A line of a changed method as the host lists it, or NULL. Several methods may share a line, and then it is one
  * that has run, if any has. */
 const struct code_line *change_find_line(const struct code *code, json_t *method, uint32_t number);
+
+/* Whether such a line has run, with all its branches if it is one of the method's `conditions`. */
+bool change_has_tested(json_t *method, const struct code_line *line);
+
+/* False if it is known that no run has entered changed code. The base then makes the same runs. */
+bool change_is_entered(const struct change *change, const struct code *code);
 
 /* The path under which the host lists the file of a changed method, or NULL. */
 const char *change_find_file(const struct code *code, json_t *method);

@@ -212,9 +212,13 @@ static void ask_about_accepted(const struct comparison *comparison,
 
 void comparison_search_base(struct comparison *comparison,
                             struct generator *generator,
+                            const struct code *code,
                             const struct report_run *run)
 {
     struct session *session = generator->session;
+    if (comparison->differing.count == 0 && !change_is_entered(&comparison->ledger->change, code)) {
+        return;
+    }
     bool may_hide = false;
     for (size_t i = 0; i < run->accepted_count; i++) {
         may_hide |= has_grown(run->accepted[i].runs, 0);

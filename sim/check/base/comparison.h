@@ -43,9 +43,10 @@ void comparison_close(struct comparison *comparison);
 void comparison_run(struct comparison *comparison, struct generator *generator);
 
 /* After a search without a finding, which says nothing of removed lines that it does not reach in the base either,
- * nor of a new bug that has the id of an accepted one. Adds a question for the latter. */
+ * nor of a new bug that has the id of an accepted one. Adds a question for the latter. `code` is what the search ran. */
 void comparison_search_base(struct comparison *comparison,
                             struct generator *generator,
+                            const struct code *code,
                             const struct report_run *run);
 
 #endif

@@ -218,15 +218,15 @@ void conclusion_add(struct check *check, struct report_scope *scope, struct repo
     struct generator *generator = check->generator;
     struct session *session = generator->session;
     struct change_ledger *ledger = comparison->ledger;
+    struct code code = {0};
     if (session->hosted_or_null != NULL && !interrupt_is_pending()) {
         hosted_ensure_started(session->hosted_or_null);
-        const struct code code =
-            line_coverage_of_sweep(session->hosted_or_null, &session->texts, NULL);
+        code = line_coverage_of_sweep(session->hosted_or_null, &session->texts, NULL);
         change_ledger_add_code(ledger, &code);
     }
     if (run->verdict == REPORT_HOLDS && run->violation_count == 0 &&
         comparison->problem_or_null == NULL && !interrupt_is_pending()) {
-        comparison_search_base(check->comparison_or_null, generator, run);
+        comparison_search_base(check->comparison_or_null, generator, &code, run);
         restore_state(check, scope, run);
     }
     ledger->has_failed |= run->verdict == REPORT_FAILS;

@@ -163,7 +163,8 @@ void change_ledger_add_code(struct change_ledger *ledger, const struct code *cod
         for (uint32_t k = 0; k < line_count(method); k++) {
             const struct code_line *line = change_find_line(code, method, line_at(method, k));
             if (line != NULL) {
-                add_line(ledger, key_of(&texts, method, line->number), line->has_run);
+                add_line(
+                    ledger, key_of(&texts, method, line->number), change_has_tested(method, line));
             }
         }
     }
@@ -246,16 +247,15 @@ question_of(struct text_pool *texts, const char *file, const struct unrun *unrun
                         is_removal ? "removal" : "change",
                         strrchr(file, '/') == NULL ? file : strrchr(file, '/') + 1),
             unrun->digest),
-        .text =
-            is_removal
-                ? text_format(texts,
-                              "No run of the base reached these lines, which the change removes: "
-                              "%s. Is it safe to do without them?",
-                              places)
-                : text_format(texts,
-                              "No run reached these changed lines or branches: %s. Is it safe "
-                              "to leave them untested?",
-                              places),
+        .text = is_removal
+                    ? text_format(texts,
+                                  "No run of the base reached these lines or branches, which the "
+                                  "change removes: %s. Is it safe to do without them?",
+                                  places)
+                    : text_format(texts,
+                                  "No run reached these changed lines or branches: %s. Is it safe "
+                                  "to leave them untested?",
+                                  places),
         .remedy = "give a check the option or the records that lead there; --seeds 1-1000 "
                   "--checklist searches longer",
     };

@@ -53,7 +53,8 @@ static struct code_method read_method(struct text_pool *texts, json_t *json)
         json_t *has_run = json_array_get(line, 1);
         method.lines[i] = (struct code_line){(uint32_t)json_integer_value(json_array_get(line, 0)),
                                              json_is_true(has_run),
-                                             copy_of(texts, json_array_get(line, 2))};
+                                             copy_of(texts, json_array_get(line, 2)),
+                                             json_is_true(json_array_get(line, 3))};
         method.has_run |= method.lines[i].has_run;
     }
     return method;

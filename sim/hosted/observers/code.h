@@ -11,6 +11,7 @@ struct code_line {
     uint32_t number;
     bool has_run;
     const char *handler; /* "catch IOException" if one begins here, or "" */
+    bool lacks_branch;   /* it is known that one of its branches has not run */
 };
 
 /* From where a method may be called, in rising order of interest. */

@@ -158,6 +158,35 @@ final class Body {
     return lines;
   }
 
+  /**
+   * Returns the changed lines of conditions, if one of them has gained an operand. Both outcomes of
+   * such a condition may have run without that operand ever deciding.
+   */
+  SortedSet<Integer> conditionsWidenedSince(Body old) {
+    int[] partners = align(old.steps, steps);
+    SortedSet<Integer> changed = new TreeSet<>();
+    boolean joinsOldCode = false;
+    for (int i = 0; i < steps.size(); i++) {
+      Step step = steps.get(i);
+      if (partners[i] < 0) {
+        changed.add(step.line());
+        joinsOldCode |= decides(step) && partners[i + 1] >= 0;
+        joinsOldCode |= decides(step) && partners[placesOf(step).get(0)] >= 0;
+      }
+    }
+    changed.retainAll(decisions());
+    return joinsOldCode && decisions().size() > old.decisions().size() ? changed : new TreeSet<>();
+  }
+
+  /** Returns the line of each conditional jump. */
+  private List<Integer> decisions() {
+    return steps.stream().filter(Body::decides).map(Step::line).toList();
+  }
+
+  private static boolean decides(Step step) {
+    return !step.targets().isEmpty() && goesOn(step);
+  }
+
   private static boolean goesOn(Step step) {
     return step.opcode() != Opcodes.GOTO
         && step.opcode() != Opcodes.ATHROW
@@ -186,7 +215,7 @@ final class Body {
     List<Integer> branches = new ArrayList<>();
     for (int i = 0; i + 1 < steps.size(); i++) {
       Step step = steps.get(i);
-      if (lines.contains(step.line()) && !step.targets().isEmpty() && goesOn(step)) {
+      if (lines.contains(step.line()) && decides(step)) {
         branches.add(i + 1);
         branches.addAll(placesOf(step));
       }

@@ -169,6 +169,10 @@ public final class Comparison {
         change.put("name", method.name.replaceFirst("^lambda\\$(.*)\\$\\d+$", "a lambda in $1"));
         change.putAll(Map.of("first", body.firstLine(), "last", body.lastLine()));
         change.put("digest", body.digest());
+        before.stream()
+            .filter(was -> isSame(was, method))
+            .map(was -> List.copyOf(body.conditionsWidenedSince(new Body(was))))
+            .forEach(conditions -> change.put("conditions", conditions));
         methods.add(change);
       }
     }

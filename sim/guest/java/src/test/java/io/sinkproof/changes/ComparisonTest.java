@@ -67,6 +67,14 @@ class ComparisonTest {
   }
 
   @Test
+  void onlyAFurtherOperandNeedsAllBranches() throws IOException {
+    for (String wider : List.of("rows > limit || rows < 0", "limit > 0 && rows > limit")) {
+      assertEquals(List.of(List.of(4)), after("rows > limit", wider, "conditions"));
+    }
+    assertEquals(List.of(List.of()), after("rows > limit", "rows >= limit", "conditions"));
+  }
+
+  @Test
   void anotherVariableIsAChange() throws IOException {
     assertEquals(List.of(List.of(9)), after("sent + rows", "sent + limit", "lines"));
   }

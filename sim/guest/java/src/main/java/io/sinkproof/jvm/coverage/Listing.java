@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.jacoco.core.analysis.Analyzer;
 import org.jacoco.core.analysis.CoverageBuilder;
@@ -104,7 +105,9 @@ public final class Listing {
       for (MethodNode code : type.methods) {
         IMethodCoverage method = measured.get(type.name + code.name + code.desc);
         if (file != null && method != null && method.getFirstLine() > 0) {
-          methods.add(describe(file, type, code, linesOf(method)));
+          IntPredicate lacksBranch =
+              line -> method.getLine(line).getBranchCounter().getMissedCount() > 0;
+          methods.add(describe(file, type, code, linesOf(method), lacksBranch));
         }
       }
     }
@@ -132,9 +135,17 @@ public final class Listing {
     return ids;
   }
 
-  /** Takes the lines of a method, of which there is at least one, and whether each has run. */
+  /**
+   * Takes the lines of a method, of which there is at least one, and whether each has run.
+   *
+   * @param lacksBranch whether a line is known to have a branch that has not run
+   */
   static Map<String, Object> describe(
-      String file, ClassNode type, MethodNode code, SortedMap<Integer, Boolean> ran) {
+      String file,
+      ClassNode type,
+      MethodNode code,
+      SortedMap<Integer, Boolean> ran,
+      IntPredicate lacksBranch) {
     Map<Integer, String> handlers = new HashMap<>();
     for (TryCatchBlockNode block : code.tryCatchBlocks) {
       if (block.type != null && block.handler.getNext() instanceof LineNumberNode at) {
@@ -142,8 +153,9 @@ public final class Listing {
       }
     }
     List<List<Object>> lines = new ArrayList<>();
-    for (Map.Entry<Integer, Boolean> line : ran.entrySet()) {
-      lines.add(List.of(line.getKey(), line.getValue(), handlers.getOrDefault(line.getKey(), "")));
+    for (int line : ran.keySet()) {
+      String handler = handlers.getOrDefault(line, "");
+      lines.add(List.of(line, ran.get(line), handler, lacksBranch.test(line)));
     }
     return Map.of(
         "file", file,

@@ -85,20 +85,19 @@ public final class MappedLines {
       SortedMap<Integer, Boolean> lines = new TreeMap<>();
       for (AbstractInsnNode instruction : method.instructions) {
         if (instruction instanceof LineNumberNode at) {
-                    lines.put(at.line, false);
+          lines.put(at.line, false);
         } else if (method.name.equals("main") && executesJob(instruction)) {
           break;
         }
-
       }
       if (!lines.isEmpty()) {
-        methods.add(Listing.describe(file, type, method, lines));
+        methods.add(Listing.describe(file, type, method, lines, line -> false));
       }
     }
     return methods;
   }
 
-    /** The job is unbounded, so the lines after this call never run. */
+  /** The job is unbounded, so the lines after this call never run. */
   private static boolean executesJob(AbstractInsnNode instruction) {
     return instruction instanceof MethodInsnNode call
         && call.name.equals("execute")
