@@ -153,7 +153,7 @@ static enum status check_sink(struct generator *generator, const struct caller *
     }
     check->comparison_or_null = caller->comparison_or_null;
     if (status == STATUS_OK && check->comparison_or_null != NULL) {
-        comparison_run(check->comparison_or_null, generator);
+        comparison_run(check->comparison_or_null, generator, &check->accepted);
         check->chosen = check->comparison_or_null->chosen;
         const char *why = check->comparison_or_null->why_ends_or_null;
         if (why != NULL) {

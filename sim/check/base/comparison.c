@@ -87,12 +87,15 @@ steer(struct comparison *comparison, struct generator *generator, json_t *ours, 
     uint64_t *differing = text_memory(&session->texts, comparison->compared + 1, sizeof *differing);
     uint32_t open_count = 0;
     for (uint32_t i = 0; i < comparison->compared; i++) {
-        json_t *digest = json_array_get(ours, i);
-        const bool differs = !json_equal(digest, json_array_get(theirs, i));
+        const char *digest = json_string_value(json_array_get(ours, i));
+        const char *other = json_string_value(json_array_get(theirs, i));
+        const bool passes = digest[0] == PILOT_PASSED;
+        const bool differs = other == NULL || passes != (other[0] == PILOT_PASSED) ||
+                             strcmp(digest + 1, other + 1) != 0;
         if (differs) {
             differing[comparison->differing.count++] = i + 1;
         }
-        if (differs || json_string_value(digest)[0] == PILOT_FAILED) {
+        if (differs || !passes) {
             open[open_count++] = i + 1;
         }
     }
@@ -120,19 +123,22 @@ static void follow_guard(struct generator *generator, json_t *base)
     }
 }
 
-/* A run that does not pass needs the whole check, which explains it. */
+/* A run that does not pass needs the whole check, which explains it. So does one with an accepted finding, if changed
+ * code has run, because a new bug may have that id. */
 static enum change_part part_after(struct comparison *comparison,
                                    struct generator *generator,
                                    uint32_t seeds,
                                    json_t *digests)
 {
     struct session *session = generator->session;
-    pilot_continue(generator, seeds, digests);
+    pilot_continue(generator, comparison->accepted, seeds, digests);
     const struct code code = line_coverage_since_reset(session->hosted_or_null, &session->texts);
     const enum change_part part = change_ledger_take_part(comparison->ledger, &code);
     bool passes = seeds > 0 && json_array_size(digests) >= seeds;
     for (size_t i = 0; i < json_array_size(digests); i++) {
-        passes &= json_string_value(json_array_get(digests, i))[0] != PILOT_FAILED;
+        const char mark = json_string_value(json_array_get(digests, i))[0];
+        passes &= mark == PILOT_PASSED || (mark == PILOT_ACCEPTED &&
+                                           !change_is_entered(&comparison->ledger->change, &code));
     }
     return passes ? part : CHANGE_PART_NEW;
 }
@@ -238,7 +244,7 @@ static void compare(struct comparison *comparison, struct generator *generator, 
 {
     struct session *session = generator->session;
     if (steers(session->options)) {
-        pilot_continue(generator, pilot_size(generator), digests);
+        pilot_continue(generator, NULL, pilot_size(generator), digests);
     }
     if (session->hosted_or_null != NULL) {
         comparison->first_code =
@@ -258,8 +264,11 @@ static void compare(struct comparison *comparison, struct generator *generator, 
     json_decref(base);
 }
 
-void comparison_run(struct comparison *comparison, struct generator *generator)
+void comparison_run(struct comparison *comparison,
+                    struct generator *generator,
+                    const struct accepted *accepted)
 {
+    comparison->accepted = accepted;
     json_t *digests = json_array();
     if (may_be_elsewhere(comparison->ledger)) {
         comparison->why_ends_or_null = why_ends(comparison, generator, digests);

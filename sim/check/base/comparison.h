@@ -33,6 +33,7 @@ struct comparison {
     struct check_subject *upgrade_or_null; /* its texts are in the result */
     /* private */
     struct base_peer peer;
+    const struct accepted *accepted;
 };
 
 /* Before the check opens its subject. */
@@ -40,7 +41,9 @@ void comparison_open(struct comparison *comparison, const struct options *option
 void comparison_close(struct comparison *comparison);
 
 /* Before the stages: run the pilot, and steer the generator. */
-void comparison_run(struct comparison *comparison, struct generator *generator);
+void comparison_run(struct comparison *comparison,
+                    struct generator *generator,
+                    const struct accepted *accepted);
 
 /* After a search without a finding, which says nothing of removed lines that it does not reach in the base either,
  * nor of a new bug that has the id of an accepted one. Adds a question for the latter. `code` is what the search ran. */

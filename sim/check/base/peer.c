@@ -174,7 +174,7 @@ static json_t *answer(struct check_subject *subject, json_t *question)
                             trial_run_passes(hosted, generator->simplest);
     json_t *digests = json_array();
     if (json_is_true(json_object_get(question, "pilot"))) {
-        pilot_continue(generator, pilot_size(generator), digests);
+        pilot_continue(generator, NULL, pilot_size(generator), digests);
     }
     return json_pack(
         "{s:o*,s:b,s:o,s:b,s:b}",

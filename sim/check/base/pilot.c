@@ -29,7 +29,20 @@ uint32_t pilot_plain_seeds(const struct generator *generator)
     return budget < SEEDS_PLAIN ? budget : SEEDS_PLAIN;
 }
 
-void pilot_continue(struct generator *generator, uint32_t last, json_t *digests)
+static bool is_accepted(const struct accepted *accepted, const struct causes *causes)
+{
+    bool is = causes->count > 0 && causes->count < CAUSES_MAX;
+    for (const struct cause *at = causes->list; at < causes->list + causes->count; at++) {
+        const struct cause_key key = {at->id, at->triggers.text};
+        is &= accepted_match(accepted, key, causes->delay) < accepted->count;
+    }
+    return is;
+}
+
+void pilot_continue(struct generator *generator,
+                    const struct accepted *accepted_or_null,
+                    uint32_t last,
+                    json_t *digests)
 {
     struct hosted *hosted = generator->session->hosted_or_null;
     struct reproducer *reproducer = reproducer_create(generator->simplest);
@@ -48,12 +61,17 @@ void pilot_continue(struct generator *generator, uint32_t last, json_t *digests)
         /* A host that has failed may have taken long to do so. */
         has_hung = end == REPRODUCER_HUNG || (hosted != NULL && !trial_run_end(hosted, shared));
         const struct result *result = reproducer_result(reproducer);
-        const bool passes = end == REPRODUCER_DONE && !has_hung && result->finding_count == 0 &&
-                            result->verdict != RUN_LIMIT;
-        (void)json_array_append_new(digests,
-                                    json_sprintf("%c%016" PRIx64,
-                                                 passes ? ' ' : PILOT_FAILED,
-                                                 end == REPRODUCER_DONE ? result->digest : 0));
+        const uint64_t digest = end == REPRODUCER_DONE ? result->digest : 0;
+        int mark = PILOT_FAILED;
+        if (end == REPRODUCER_DONE && !has_hung && result->verdict != RUN_LIMIT) {
+            if (result->finding_count == 0) {
+                mark = PILOT_PASSED;
+            } else if (accepted_or_null != NULL && accepted_or_null->count > 0 &&
+                       is_accepted(accepted_or_null, reproducer_causes(reproducer, &request))) {
+                mark = PILOT_ACCEPTED;
+            }
+        }
+        (void)json_array_append_new(digests, json_sprintf("%c%016" PRIx64, mark, digest));
     }
     generator_forget(generator);
     reproducer_destroy(reproducer);

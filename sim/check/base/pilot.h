@@ -4,6 +4,7 @@
 
 #include "sim/check/generator/generator.h"
 #include "sim/run/reproducer.h"
+#include "sim/sweep/accepted.h"
 
 #include <jansson.h>
 
@@ -14,9 +15,14 @@ uint32_t pilot_size(const struct generator *generator);
 uint32_t pilot_plain_seeds(const struct generator *generator);
 
 /* Run the seeds after those that the array has, up to `last`, and append the digest of each as a text. That of a
- * run which does not pass begins with PILOT_FAILED. */
-#define PILOT_FAILED '!'
-void pilot_continue(struct generator *generator, uint32_t last, json_t *digests);
+ * run which does not pass begins with PILOT_FAILED, or with PILOT_ACCEPTED if it has only accepted findings. */
+#define PILOT_PASSED   ' '
+#define PILOT_FAILED   '!'
+#define PILOT_ACCEPTED '~'
+void pilot_continue(struct generator *generator,
+                    const struct accepted *accepted_or_null,
+                    uint32_t last,
+                    json_t *digests);
 
 /* The lines of the trace of a saved failure's run, which the reproducer then holds. The caller owns the array. */
 json_t *pilot_trace(struct reproducer *reproducer, nanos hang_after);
