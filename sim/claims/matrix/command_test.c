@@ -154,7 +154,7 @@ static void merged_shards_of_a_matrix_leave_the_bytes_of_the_whole(void **state)
                   0);
     workshop_must(
         *state,
-        "for version in 0.10.0 0.5 0.5.x 0.5.0.1; do sed -i \"s/\\\"version\\\": .*/"
+        "for version in 0.100.0 0.5 0.5.x 0.5.0.1; do sed -i \"s/\\\"version\\\": .*/"
         "\\\"version\\\": \\\"$version\\\",/\" p1.json p2.json;"
         " \"$SINKPROOF\" merge p1.json p2.json 2>&1 | grep 'or of an earlier one' || exit;"
         " done",
