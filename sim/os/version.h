@@ -2,6 +2,6 @@
 #ifndef SIM_OS_VERSION_H
 #define SIM_OS_VERSION_H
 
-#define SINKPROOF_VERSION "0.10.0"
+#define SINKPROOF_VERSION "0.11.0"
 
 #endif

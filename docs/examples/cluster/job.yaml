@@ -15,7 +15,7 @@ spec:
       restartPolicy: Never
       containers:
         - name: sweep
-          image: sinkproof:0.10.0
+          image: sinkproof:0.11.0
           workingDir: /sweep
           command: [sh, -c]
           # Status 1 is a result, which merge reports. A retry would only repeat it.
