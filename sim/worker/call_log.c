@@ -14,8 +14,6 @@
 /* A request is looked for among so many of the latest calls. */
 #define LOOK_BACK 4096u
 
-#define FRAMES_OF_SITE 3u
-
 void call_log_clear(struct call_log *log)
 {
     text_pool_fini(&log->texts);
@@ -193,16 +191,6 @@ static uint64_t number_of(const struct port_envelope *envelope)
     return envelope->kind == PORT_CALL ? envelope->request : envelope->stream;
 }
 
-/* Only the innermost frames tell call sites apart. */
-static const char *site_of(struct text_pool *texts, const char *frames)
-{
-    const char *tab = strchr(frames, '\t');
-    for (uint32_t count = 1; count < FRAMES_OF_SITE && tab != NULL; count++) {
-        tab = strchr(tab + 1, '\t');
-    }
-    return tab == NULL ? frames : text_format(texts, "%.*s", (int)(tab - frames), frames);
-}
-
 const char *call_log_take_envelope(struct call_log_reader *reader,
                                    const struct port_envelope *envelope,
                                    bool is_write)
@@ -217,7 +205,7 @@ const char *call_log_take_envelope(struct call_log_reader *reader,
             if (is_write) {
                 keep_write(reader->log, call);
             }
-            return site_of(&reader->log->texts, call->frames);
+            return call->frames;
         }
         if (call->link_number == number_of(envelope)) {
             call->link_number = 0; /* the number is being used again */

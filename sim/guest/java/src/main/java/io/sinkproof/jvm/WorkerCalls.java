@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * The other side is sim/worker/call_log.h, which describes the format.
  */
 public final class WorkerCalls {
-  private static final int FRAMES_MAX = 3;
+  private static final int FRAMES_MAX = 6;
   private static final String FRAMEWORK = "org.springframework.";
   private static final List<String> LIBRARIES =
       List.of(
