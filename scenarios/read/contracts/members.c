@@ -1,5 +1,6 @@
 #include "scenarios/read/contracts/members.h"
 
+#include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/contracts/tasks.h"
 #include "scenarios/read/contracts/type.h"
 #include "sim/os/words.h"
@@ -62,10 +63,12 @@ const char *members_read_topics(struct text_pool *pool, json_t *hello, struct ho
 enum err members_refuse_unsupported(const struct build *build)
 {
     const struct job_config *job = &build->config->job;
+    /* Of these, only a whole Flink job has checkpoints to go back to. */
+    const bool lacks_older = job->older_restores && !engine_descriptor_of(job->sink)->runs_cluster;
     const char *field = job->facts.batch                           ? "engine.runtime"
                         : !job->checkpointing                      ? "engine.checkpoint.enabled"
                         : job->savepoint.at != JOB_SAVEPOINT_NEVER ? "engine.savepoint.at"
-                        : job->older_restores                      ? "engine.older_restores"
+                        : lacks_older                              ? "engine.older_restores"
                         : job->stateless_restores != 0             ? "engine.stateless_restores"
                         : job->source_retention != 0               ? "engine.source.retention"
                                                                    : NULL;

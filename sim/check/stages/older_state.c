@@ -22,6 +22,7 @@ static const struct design {
 
 struct experiment {
     const struct generator *generator;
+    bool *is_refused;
     bool has_failed_control;
 };
 
@@ -113,6 +114,7 @@ static bool take(void *context, uint64_t index, const struct stage_outcome *outc
 {
     struct experiment *experiment = context;
     const bool has_finished = outcome->refusal_or_null == NULL && outcome->end == RUN_END_COMPLETE;
+    *experiment->is_refused |= outcome->refusal_or_null != NULL;
     if (!designs[index].goes_back) {
         experiment->has_failed_control = outcome->verdict == RUN_VIOLATION;
         return false;
@@ -132,7 +134,7 @@ static bool applies(const struct generator *generator)
            (type == NULL || (!type->can->has_group && !type->is_upgrade));
 }
 
-enum status older_state_run(struct stages *stages)
+enum status older_state_run(struct stages *stages, bool *is_refused)
 {
     struct generator *generator = stages->generator;
     const struct options *options = generator->session->options;
@@ -141,11 +143,13 @@ enum status older_state_run(struct stages *stages)
         settings_at(&generator->settings, "oracles")->pinned) {
         return STATUS_OK;
     }
+    struct experiment experiment = {.generator = generator};
+    experiment.is_refused = is_refused;
     return stage_run(stages,
                      &(struct stage_batch){.title = "older state",
                                            .count = ARRAY_COUNT(designs),
                                            .data_size = sizeof(struct plot),
-                                           .context = &(struct experiment){.generator = generator},
+                                           .context = &experiment,
                                            .describe = describe,
                                            .choose = choose,
                                            .take = take});

@@ -8,6 +8,7 @@
 #include "sim/check/stages/stage.h"
 
 /* Only a whole check makes it, and only if that has no finding so far. */
-MUST_USE enum status older_state_run(struct stages *stages);
+/* Sets `*is_refused` if the settings allow no such restore, which a pass must then say. */
+MUST_USE enum status older_state_run(struct stages *stages, bool *is_refused);
 
 #endif

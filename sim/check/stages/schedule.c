@@ -320,7 +320,7 @@ static enum status run_stages(struct check *check, struct check_evidence *eviden
     status = status == STATUS_OK ? fit_stage(stages) : status;
     status = status == STATUS_OK ? remedies_screen(check->remedy_or_null, stages) : status;
     status = status == STATUS_OK ? run_sources(&schedule, evidence) : status;
-    status = status == STATUS_OK ? older_state_run(stages) : status;
+    status = status == STATUS_OK ? older_state_run(stages, &evidence->lacks_older_state) : status;
     status = status == STATUS_OK ? quotas_project(stages, &evidence->quotas) : status;
     status = status == STATUS_OK ? finish_seeds(&schedule, evidence) : status;
     status = status == STATUS_OK && is_saved_last ? saved_run(&check->saved, stages) : status;

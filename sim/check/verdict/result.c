@@ -193,6 +193,14 @@ static enum status examine(struct check *check, struct check_result *result)
     return status;
 }
 
+static void put_gap_first(struct session *session, struct report_scope *scope, const char *gap)
+{
+    const char **gaps = text_memory(&session->texts, scope->gap_count + 1, sizeof *gaps);
+    gaps[0] = gap;
+    memcpy(gaps + 1, scope->gaps, scope->gap_count++ * sizeof *gaps);
+    scope->gaps = gaps;
+}
+
 /* --- the whole --------------------------------------------------------------------------------- */
 
 static enum status
@@ -207,11 +215,11 @@ add_scope(struct check *check, const struct check_evidence *evidence, struct rep
     }
     quotas_report(&session->texts, evidence->quotas, scope);
     scope_add_saved(&session->texts, scope, &check->saved);
+    if (evidence->lacks_older_state) {
+        put_gap_first(session, scope, "a restore of older state, which the settings do not allow");
+    }
     if (evidence->left_out_or_null != NULL) {
-        const char **gaps = text_memory(&session->texts, scope->gap_count + 1, sizeof *gaps);
-        gaps[0] = evidence->left_out_or_null;
-        memcpy(gaps + 1, scope->gaps, scope->gap_count++ * sizeof *gaps);
-        scope->gaps = gaps;
+        put_gap_first(session, scope, evidence->left_out_or_null);
         scope->is_shortened = true;
     }
     run->scope_or_null = scope;

@@ -4,7 +4,7 @@
 
 #include "sim/core/link/call_site.h"
 
-#define SITE_LABEL_SIZE       640u
+#define SITE_LABEL_SIZE       480u
 #define SEEN_SITE_CHOICES_MAX 128u
 
 struct site_label {
