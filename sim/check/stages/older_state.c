@@ -22,8 +22,8 @@ static const struct design {
 
 struct experiment {
     const struct generator *generator;
-    bool *is_refused;
     bool has_failed_control;
+    bool has_judged;
 };
 
 struct plot {
@@ -114,12 +114,13 @@ static bool take(void *context, uint64_t index, const struct stage_outcome *outc
 {
     struct experiment *experiment = context;
     const bool has_finished = outcome->refusal_or_null == NULL && outcome->end == RUN_END_COMPLETE;
-    *experiment->is_refused |= outcome->refusal_or_null != NULL;
     if (!designs[index].goes_back) {
         experiment->has_failed_control = outcome->verdict == RUN_VIOLATION;
         return false;
     }
-    return has_finished && !experiment->has_failed_control;
+    const bool counts = has_finished && !experiment->has_failed_control;
+    experiment->has_judged |= counts && ((const struct plot *)outcome->data)->has_crashed;
+    return counts;
 }
 
 /* Kafka Connect and other workers keep no state that could be restored, and an upgrade has its own restore. */
@@ -134,7 +135,7 @@ static bool applies(const struct generator *generator)
            (type == NULL || (!type->can->has_group && !type->is_upgrade));
 }
 
-enum status older_state_run(struct stages *stages, bool *is_refused)
+enum status older_state_run(struct stages *stages, bool *is_unjudged)
 {
     struct generator *generator = stages->generator;
     const struct options *options = generator->session->options;
@@ -144,13 +145,14 @@ enum status older_state_run(struct stages *stages, bool *is_refused)
         return STATUS_OK;
     }
     struct experiment experiment = {.generator = generator};
-    experiment.is_refused = is_refused;
-    return stage_run(stages,
-                     &(struct stage_batch){.title = "older state",
-                                           .count = ARRAY_COUNT(designs),
-                                           .data_size = sizeof(struct plot),
-                                           .context = &experiment,
-                                           .describe = describe,
-                                           .choose = choose,
-                                           .take = take});
+    const enum status status = stage_run(stages,
+                                         &(struct stage_batch){.title = "older state",
+                                                               .count = ARRAY_COUNT(designs),
+                                                               .data_size = sizeof(struct plot),
+                                                               .context = &experiment,
+                                                               .describe = describe,
+                                                               .choose = choose,
+                                                               .take = take});
+    *is_unjudged = !experiment.has_judged;
+    return status;
 }

@@ -8,7 +8,7 @@
 #include "sim/check/stages/stage.h"
 
 /* Only a whole check makes it, and only if that has no finding so far. */
-/* Sets `*is_refused` if the settings allow no such restore, which a pass must then say. */
-MUST_USE enum status older_state_run(struct stages *stages, bool *is_refused);
+/* Sets `*is_unjudged` if it was tried, and no run with such a restore counts. A pass must say so. */
+MUST_USE enum status older_state_run(struct stages *stages, bool *is_unjudged);
 
 #endif

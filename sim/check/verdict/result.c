@@ -216,7 +216,8 @@ add_scope(struct check *check, const struct check_evidence *evidence, struct rep
     quotas_report(&session->texts, evidence->quotas, scope);
     scope_add_saved(&session->texts, scope, &check->saved);
     if (evidence->lacks_older_state) {
-        put_gap_first(session, scope, "a restore of older state, which the settings do not allow");
+        put_gap_first(
+            session, scope, "a restore of older state, since no run with one could be judged");
     }
     if (evidence->left_out_or_null != NULL) {
         put_gap_first(session, scope, evidence->left_out_or_null);

@@ -15,7 +15,7 @@ struct check_evidence {
     struct windows *windows_or_null;
     struct quota_projection quotas;
     const char *left_out_or_null; /* the runs of the budget that were not made, and why */
-    bool lacks_older_state;       /* the settings allowed no restore of it */
+    bool lacks_older_state;       /* no run that restored it was judged */
     const char *lack_or_null;     /* what a pass needs, and --time-limit has cut off */
     enum status status;           /* of problems that still allow a report */
 };
