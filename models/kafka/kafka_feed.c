@@ -157,6 +157,14 @@ void kafka_feed_see_join(struct kafka *kafka, const struct kafka_group_request *
     }
 }
 
+void kafka_feed_see_staged_offset(struct kafka *kafka)
+{
+    struct feed *feed = feed_of(world_of(kafka));
+    if (feed != NULL) {
+        feed_note_staged_offset(feed);
+    }
+}
+
 void kafka_feed_see_listing(struct kafka *kafka)
 {
     const struct feed *feed = feed_of(world_of(kafka));

@@ -6,6 +6,7 @@
 
 /* Each is called with the request that is being handled. */
 void kafka_feed_see_join(struct kafka *kafka, const struct kafka_group_request *request);
+void kafka_feed_see_staged_offset(struct kafka *kafka);
 void kafka_feed_see_listing(struct kafka *kafka);
 void kafka_feed_see_topic(struct kafka *kafka, struct bytes topic); /* when it is created */
 /* When a group's offset is asked for. */

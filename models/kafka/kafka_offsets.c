@@ -81,6 +81,7 @@ static void write_offset(struct kafka *kafka,
         scratch_keep_message(&kafka->groups.scratch, &kafka_partition_message, partition);
     kafka->staged = target_take(target, sizeof(offset));
     *kafka->staged = offset;
+    kafka_feed_see_staged_offset(kafka);
 }
 
 void kafka_offsets_settle(struct kafka *kafka, uint64_t producer_id, bool commits)

@@ -26,6 +26,7 @@ struct worker_input {
     nanos patience;            /* 0: the usual one */
     nanos checkpoint_interval; /* of a whole Flink job; 0: it takes none */
     nanos session_timeout;     /* of its consumer group; 0: it has none */
+    bool stages_offsets;       /* it commits them in transactions */
     bool runs_alone;           /* it reads Kafka without a consumer group */
     /* The fields that identify a message only together. Of these, a bit for each by which a stored row
      * can be recognised alone. */

@@ -314,6 +314,20 @@ list_for_worker(struct generator *generator, const struct worker_terms *terms, s
                 PRELUDE_CRASH_AFTER_CHECKPOINT,
                 .events = EVENTS_EARLY_ACKS});
     }
+    /* Until the killed instance's transaction times out, after 60 s by default, the other one waits for the
+     * offsets of the partitions that it has taken over. The return rebalances the group during that wait, and
+     * leaves it the partition whose offset is open. */
+    if (terms->input.stages_offsets && !terms->is_in_real_time && !terms->input.runs_alone) {
+        add(&lister,
+            (struct small_job){
+                "with an instance that comes back while its transaction is open",
+                late_return(texts,
+                            terms,
+                            "workload.records=12 engine.burst=1 workload.newcomers_first=true",
+                            50),
+                PRELUDE_CRASH_IN_TRANSACTION,
+                .events = EVENTS_NONE});
+    }
     if (terms->allows_repeats) {
         add(&lister,
             (struct small_job){"with events that are published twice",

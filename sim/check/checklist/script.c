@@ -3,9 +3,13 @@
 #include "scenarios/read/contracts/sites.h"
 #include "sim/check/checklist/cells.h"
 #include "sim/check/checklist/whole_job.h"
+#include "sim/core/engine/feed_plan.h"
 #include "sim/core/engine/terms.h"
 
 #include <string.h>
+
+/* Each of two partitions then has a committed offset, which a consumer could ignore. */
+#define STAGED_BEFORE_CRASH 4u
 
 bool script_is_same_call(const struct failure_call *a, const struct failure_call *b)
 {
@@ -56,6 +60,9 @@ static uint32_t choose_prelude(enum prelude prelude, const struct stage_draw *dr
         return outcome_at(draw, "engine.notice", "lost");
     case PRELUDE_CRASH_WITH_TWO_PENDING:
         return counts[HOST_CHECKPOINT_COMPLETED] >= 2 ? crash : 0;
+    case PRELUDE_CRASH_IN_TRANSACTION:
+        return feed_sightings(feed_of(draw->world_or_null)).staged >= STAGED_BEFORE_CRASH ? crash
+                                                                                          : 0;
     }
     UNREACHABLE();
 }

@@ -20,6 +20,7 @@ enum prelude {
     PRELUDE_FAILED_CHECKPOINT,
     PRELUDE_LOST_NOTIFICATION,
     PRELUDE_CRASH_WITH_TWO_PENDING, /* after the second checkpoint; the first had no notification */
+    PRELUDE_CRASH_IN_TRANSACTION,   /* of a worker, which has added an offset to it */
     PRELUDE_SEED, /* the choices of a seed, up to the first request of a call site */
 };
 

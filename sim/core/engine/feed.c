@@ -131,6 +131,11 @@ void feed_note_group(struct feed *feed)
                                feed->restarted_after == 0;
 }
 
+void feed_note_staged_offset(struct feed *feed)
+{
+    feed->seen.staged++;
+}
+
 void feed_note_session_timeout(struct feed *feed, nanos timeout)
 {
     feed->seen.session_timeout =

@@ -94,6 +94,7 @@ struct feed_sightings {
     uint32_t acknowledged;  /* rows that it let go by a request or a response */
     uint32_t resumed;       /* rows that it let go by starting beyond them */
     uint32_t reset;         /* likewise, by starting at the end of their partition */
+    uint32_t staged;        /* offsets that it has added to transactions */
     uint32_t spares;        /* that were published */
     uint32_t waiting;       /* rows that are neither stored nor released, without the spares */
     uint32_t unreleased;    /* likewise */
@@ -136,6 +137,7 @@ bool feed_wants(struct feed *feed, enum feed_kind kind, struct bytes name);
 
 void feed_note_measured(struct feed *feed, struct bytes topic);
 void feed_note_group(struct feed *feed);
+void feed_note_staged_offset(struct feed *feed);
 
 /* Limits that the worker declares. Faults must outlast them. */
 void feed_note_session_timeout(struct feed *feed, nanos timeout);

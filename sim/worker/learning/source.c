@@ -267,6 +267,7 @@ void source_settle(const struct learning *learning)
     input->habits.holds_rows = terms->batch_rows > 0;
     input->spare_rows = learning->routes->record_count;
     input->session_timeout = reading->seen.session_timeout;
+    input->stages_offsets = reading->seen.staged > 0;
     input->first_delivery = reading->seen.first_delivery;
     input->time_per_row = reading->seen.time_per_row;
     input->runs_alone = engine_descriptor_of_worker(terms)->runs_cluster ||
