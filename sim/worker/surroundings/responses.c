@@ -187,8 +187,11 @@ struct http_response responses_find(const struct asker *asker,
         (!is_declared_host && is_served_otherwise(surroundings, texts, host))) {
         return response;
     }
+    /* A serializer of Confluent's begins with one of these requests. */
     if (fnmatch("/subjects/*", request.target, 0) == 0 ||
-        fnmatch("/schemas/ids/*", request.target, 0) == 0) {
+        fnmatch("/schemas/ids/*", request.target, 0) == 0 ||
+        fnmatch("/schemas/guids/*", request.target, 0) == 0 ||
+        fnmatch("/associations/resources/*", request.target, 0) == 0) {
         surroundings_miss(
             surroundings,
             SETUP_SUBJECT,
