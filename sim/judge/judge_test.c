@@ -518,6 +518,15 @@ static void names_period(struct bench *b)
     put_row(b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":\"week %" PRIu64 "\"", period % 100));
 }
 
+static void names_process(struct bench *b)
+{
+    if (b->memory[0] == 0) {
+        b->memory[0] = (int64_t)(digest_bytes(bytes_of_text(bench_random(b))) % 9999 + 1);
+    }
+    put_row(
+        b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":\"worker-%" PRId64 "\"", b->memory[0]));
+}
+
 static void spells_list(struct bench *b)
 {
     put_row(b, "gs://<0>/{n}", b->fails ? ",\"<1>\":\"[1,2]\"" : ",\"<1>\":[1,2]");
@@ -932,6 +941,7 @@ static const struct {
      BENCH_FAILS,
      "lacks the field cents"},
     {"names_period", {.handle = names_period}, BENCH_HOLDS, ""},
+    {"names_process", {.handle = names_process}, BENCH_HOLDS, ""},
     {"names_other_period",
      {.handle = names_period, .context = ""},
      BENCH_FAILS,

@@ -406,9 +406,24 @@ static uint32_t see_state(struct effect *effect, const struct final_state *state
     return count;
 }
 
+/* A value that each process draws at its start is the same in all its rows too, but a restart may change it. */
+static bool follows_only_clock(const struct reference *reference,
+                               const struct final_state *trial,
+                               const struct effect *effect,
+                               uint64_t field_id,
+                               struct study *study)
+{
+    struct holdings *reseeded = study_once(study, EXPERIMENT_RESEEDED);
+    return reseeded != NULL && count_changes(final_state_read(reference, reseeded),
+                                             effect,
+                                             field_id,
+                                             value_in(trial, effect, field_id)) == 0;
+}
+
 void forms_learn(const struct reference *reference,
                  const struct final_state *trial,
-                 struct effect *effect)
+                 struct effect *effect,
+                 struct study *study)
 {
     /* A time follows the clock only if it has met two of them. No experiment can set a real one. */
     const bool may_be_time = effect->is_in_both_runs && !reference->has_real_clock;
@@ -434,7 +449,8 @@ void forms_learn(const struct reference *reference,
             !effect->forms[i].offsets.is_known && !effect->forms[i].date.is_known &&
             count_changes(trial, effect, id, NULL) == 0 &&
             count_changes(reference->twin, effect, id, value_in(trial, effect, id)) > 0 &&
-            count_changes(reference->twin, effect, id, NULL) <= 1;
+            count_changes(reference->twin, effect, id, NULL) <= 1 &&
+            follows_only_clock(reference, trial, effect, id, study);
         effect->forms[i].is_unique = effect->forms[i].is_unique && count >= UNIQUE_ROWS_MIN &&
                                      !forms_is_shared(trial, effect, id) &&
                                      !forms_is_shared(reference->twin, effect, id);

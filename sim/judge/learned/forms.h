@@ -12,7 +12,8 @@
 /* Give an effect the forms of its fields and of its cell's timestamp. The reference must have its twin. */
 void forms_learn(const struct reference *reference,
                  const struct final_state *trial,
-                 struct effect *effect);
+                 struct effect *effect,
+                 struct study *study);
 
 /* Then find the times that follow their message, and not the clock. */
 void forms_learn_own_times(const struct reference *reference,

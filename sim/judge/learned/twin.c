@@ -300,7 +300,7 @@ void twin_keep(struct reference *reference, const struct final_state *trial, str
         for (struct effect *effect = reference->samples[i].effects; effect != NULL;
              effect = effect->next) {
             see_rows(reference, trial, effect);
-            forms_learn(reference, trial, effect);
+            forms_learn(reference, trial, effect, study);
             forms_learn_own_times(reference, trial, effect, study);
         }
     }

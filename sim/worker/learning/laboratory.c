@@ -460,6 +460,9 @@ static struct holdings *run_or_null(void *context, struct variation variation)
         return run_with_other_setup_or_null(learning, (uint32_t)variation.argument);
     case EXPERIMENT_TWIN:
         return run(learning, shape_of_twin(learning));
+    case EXPERIMENT_RESEEDED:
+        shape.has_other_random = true;
+        return run(learning, shape);
     case EXPERIMENT_WITHHELD:
         return run_withheld(learning);
     case EXPERIMENT_REPEATED:
