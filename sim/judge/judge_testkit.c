@@ -223,7 +223,8 @@ static struct bench begin(const struct trial *trial, struct variation variation,
         .names = trial->names,
         .run = run,
         .account_or_null = is_judged ? account_create(trial->reference, run) : NULL,
-        .random = is_shifted || kind == EXPERIMENT_RESEEDED ? 1000u * (kind + 1u) : 0};
+        .random =
+            is_shifted || kind == EXPERIMENT_RESEEDED ? 1000u * (is_judged ? 1u : kind + 1u) : 0};
     bench.first_clock = bench.clock;
     run->clock_start = bench.clock * NANOS_PER_MS - CLOCK_BASE;
     describe_messages(trial, variation, run);
