@@ -218,10 +218,10 @@ build/%/product: $$(call force_unless,build/$$*/product,$$(call objects,$$*,$$(P
 	@printf '%s\n' '$(call objects,$*,$(PRODUCT))' >$@
 
 # An object does not name the checkout's folder, so that clones share cached results.
+WITHOUT_FOLDER = -fdebug-prefix-map="$$PWD"=.
 build/%.o: $$(call module_of,$$*).c build/$$(call variant_of,$$*)/flags | $$(@D)/.
 	$(say) CC $@
-	$(quiet)$(CCACHE) $(call compile,$(call variant_of,$*),$<) -fdebug-prefix-map="$$PWD"=. \
-	    -MMD -MP -c $< -o $@
+	$(quiet)$(CCACHE) $(call compile,$(call variant_of,$*),$<) $(WITHOUT_FOLDER) -MMD -MP -c $< -o $@
 
 build/%/sinkproof: build/%/product $$(call objects,$$*,$$(PRODUCT))
 	$(say) LINK $@

@@ -10,9 +10,10 @@ file_flags += $(if $(filter sim/guest/shim/%,$2),-D_GNU_SOURCE -U_FORTIFY_SOURCE
 TEST_STEPS += shim-test
 CHECK_STEPS += shim-test
 SERVER_CLOCK := build/hosts/libsinkproof_server_clock.so
+link_preloaded = $(call compile,release,$<) $(WITHOUT_FOLDER) -shared -Wl,-z,now,-z,defs $(LDFLAGS)
 $(SERVER_CLOCK): $(addprefix sim/guest/server_clock/,server_clock.c shared_clock.h) build/release/flags | build/hosts/.
 	$(say) LINK $@
-	$(quiet)$(call compile,release,$<) -shared -Wl,-z,now,-z,defs $(LDFLAGS) $< -o $@.new
+	$(quiet)$(link_preloaded) $< -o $@.new
 	$(quiet)mv $@.new $@
 
 $(SHIM): | $(SERVER_CLOCK)
@@ -22,7 +23,7 @@ release: $(SHIM)
 $(SHIM): $(SHIM_SOURCES) $(wildcard sim/guest/shim/*.h sim/guest/shim/*.def) \
     build/release/flags | build/hosts/.
 	$(say) LINK $@
-	$(quiet)$(call compile,release,$<) -shared -Wl,-z,now,-z,defs $(LDFLAGS) $(SHIM_SOURCES) -ldl -o $@.new
+	$(quiet)$(link_preloaded) $(SHIM_SOURCES) -ldl -o $@.new
 	$(quiet)mv $@.new $@
 
 build/debug/shim_test: build/debug/sim/guest/shim/shim_test.o build/debug/sim/guest/shim/reach.o
