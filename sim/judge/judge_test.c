@@ -527,6 +527,13 @@ static void names_process(struct bench *b)
         b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":\"worker-%" PRId64 "\"", b->memory[0]));
 }
 
+static void names_start(struct bench *b)
+{
+    b->memory[0] = b->memory[0] == 0 ? (int64_t)(b->clock % 9973 + 1) : b->memory[0];
+    put_row(
+        b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":\"since %" PRId64 "\"", b->memory[0]));
+}
+
 static void spells_list(struct bench *b)
 {
     put_row(b, "gs://<0>/{n}", b->fails ? ",\"<1>\":\"[1,2]\"" : ",\"<1>\":[1,2]");
@@ -942,6 +949,7 @@ static const struct {
      "lacks the field cents"},
     {"names_period", {.handle = names_period}, BENCH_HOLDS, ""},
     {"names_process", {.handle = names_process}, BENCH_HOLDS, ""},
+    {"names_start", {.handle = names_start}, BENCH_HOLDS, ""},
     {"names_other_period",
      {.handle = names_period, .context = ""},
      BENCH_FAILS,

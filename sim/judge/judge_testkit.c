@@ -214,17 +214,17 @@ static struct bench begin(const struct trial *trial, struct variation variation,
         holdings_create(kind == EXPERIMENT_UNLIKE || kind == EXPERIMENT_TWIN ? TRIAL_ROWS + 6
                         : kind == EXPERIMENT_VARIANTS                        ? 4
                                                       : TRIAL_ROWS + (is_judged ? SPARE_ROWS : 0));
+    const uint32_t shift = is_shifted ? 500000u * (is_judged ? 1u : kind + 1u) : 0;
+    const uint32_t after_twin = 500000u * (EXPERIMENT_TWIN + 1u) + 100;
     struct bench bench = {
         .pool = &run->pool,
         .setup = kind == EXPERIMENT_SETUP ? "morth" : "north",
-        .clock =
-            CLOCK_BASE / NANOS_PER_MS + (is_shifted ? 500000u * (is_judged ? 1u : kind + 1u) : 0),
+        .clock = CLOCK_BASE / NANOS_PER_MS + (kind == EXPERIMENT_RESTARTED ? after_twin : shift),
         .context = trial->worker->context,
         .names = trial->names,
         .run = run,
         .account_or_null = is_judged ? account_create(trial->reference, run) : NULL,
-        .random =
-            is_shifted || kind == EXPERIMENT_RESEEDED ? 1000u * (is_judged ? 1u : kind + 1u) : 0};
+        .random = is_shifted ? 1000u * (is_judged ? 1u : kind + 1u) : 0};
     bench.first_clock = bench.clock;
     run->clock_start = bench.clock * NANOS_PER_MS - CLOCK_BASE;
     describe_messages(trial, variation, run);

@@ -341,10 +341,10 @@ static uint32_t count_changes(const struct final_state *state,
 }
 
 static const struct part_field *
-value_in(const struct final_state *state, const struct effect *effect, uint64_t field_id)
+last_value_in(const struct final_state *state, const struct effect *effect, uint64_t field_id)
 {
     const struct copy *row = NULL;
-    for (record_id id = 1; row == NULL && id <= state->run->message_count; id++) {
+    for (record_id id = state->run->message_count; row == NULL && id >= 1; id--) {
         row = final_state_row(state, id, effect);
     }
     return row == NULL ? NULL : part_find_or_null(row->part, field_id, 0);
@@ -406,18 +406,21 @@ static uint32_t see_state(struct effect *effect, const struct final_state *state
     return count;
 }
 
-/* A value that each process draws at its start is the same in all its rows too, but a restart may change it. */
+/* What a process draws or reads from the clock at its start is the same in all its rows too, but a restart
+ * may change it. A new process must therefore go on with the value that an older one wrote last. */
 static bool follows_only_clock(const struct reference *reference,
-                               const struct final_state *trial,
                                const struct effect *effect,
                                uint64_t field_id,
                                struct study *study)
 {
-    struct holdings *reseeded = study_once(study, EXPERIMENT_RESEEDED);
-    return reseeded != NULL && count_changes(final_state_read(reference, reseeded),
-                                             effect,
-                                             field_id,
-                                             value_in(trial, effect, field_id)) == 0;
+    struct holdings *twin = study_once(study, EXPERIMENT_TWIN);
+    struct holdings *restarted = study_once(study, EXPERIMENT_RESTARTED);
+    if (twin == NULL || restarted == NULL) {
+        return false;
+    }
+    const struct part_field *last =
+        last_value_in(final_state_read(reference, twin), effect, field_id);
+    return count_changes(final_state_read(reference, restarted), effect, field_id, last) == 0;
 }
 
 void forms_learn(const struct reference *reference,
@@ -448,9 +451,9 @@ void forms_learn(const struct reference *reference,
             effect->forms[i].is_steady && count >= UNIQUE_ROWS_MIN &&
             !effect->forms[i].offsets.is_known && !effect->forms[i].date.is_known &&
             count_changes(trial, effect, id, NULL) == 0 &&
-            count_changes(reference->twin, effect, id, value_in(trial, effect, id)) > 0 &&
+            count_changes(reference->twin, effect, id, last_value_in(trial, effect, id)) > 0 &&
             count_changes(reference->twin, effect, id, NULL) <= 1 &&
-            follows_only_clock(reference, trial, effect, id, study);
+            follows_only_clock(reference, effect, id, study);
         effect->forms[i].is_unique = effect->forms[i].is_unique && count >= UNIQUE_ROWS_MIN &&
                                      !forms_is_shared(trial, effect, id) &&
                                      !forms_is_shared(reference->twin, effect, id);

@@ -15,7 +15,7 @@ enum experiment_kind {
     EXPERIMENT_VARIANTS,  /* one at a time, with other values than their samples */
     EXPERIMENT_SETUP,     /* with other values in the data of --setup */
     EXPERIMENT_TWIN,      /* more messages, one at a time, while a year ends */
-    EXPERIMENT_RESEEDED,  /* with the random numbers of the twin */
+    EXPERIMENT_RESTARTED, /* it starts when that year has ended, without the twin's random numbers */
     EXPERIMENT_WITHHELD,  /* without the first messages of the first key */
     EXPERIMENT_REPEATED,  /* each message comes twice */
     EXPERIMENT_ENVELOPE,  /* with other values in their keys or attributes */

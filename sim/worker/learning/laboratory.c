@@ -23,6 +23,7 @@
 #define SLOW_PACE           MS(2500) /* each message is finished before the next */
 #define QUICK_PACE          MS(10)
 #define TWIN_PACE           MS(1100)
+#define END_OF_YEAR         DAYS(365)
 /* Every part of a date and a time is another after this long. */
 #define OTHER_TIME (DAYS(397) + HOURS(13) + MINUTES(17) + MS(23457))
 
@@ -410,7 +411,7 @@ static struct shape shape_of_twin(const struct learning *learning)
     struct shape shape = one_at_a_time(learning, trial_rows > least ? trial_rows : least);
     shape.pace = shape.pace == SLOW_PACE ? TWIN_PACE : shape.pace;
     const nanos before = (shape.burst == 1 ? 4 : 1) * shape.pace + shape.pace / 2;
-    shape.clock_start = nanos_sub(DAYS(365), terms->input.first_delivery + before);
+    shape.clock_start = nanos_sub(END_OF_YEAR, terms->input.first_delivery + before);
     shape.has_other_random = true;
     return shape;
 }
@@ -460,8 +461,8 @@ static struct holdings *run_or_null(void *context, struct variation variation)
         return run_with_other_setup_or_null(learning, (uint32_t)variation.argument);
     case EXPERIMENT_TWIN:
         return run(learning, shape_of_twin(learning));
-    case EXPERIMENT_RESEEDED:
-        shape.has_other_random = true;
+    case EXPERIMENT_RESTARTED:
+        shape.clock_start = END_OF_YEAR;
         return run(learning, shape);
     case EXPERIMENT_WITHHELD:
         return run_withheld(learning);
