@@ -93,7 +93,7 @@ static struct entry look_up(uint16_t known)
     char *rest = NULL;
     const uint16_t real = (uint16_t)strtoul(text, &rest, 10);
     const pid_t owner = (pid_t)strtol(rest, NULL, 10);
-    return (struct entry){getpgid(owner) > 0 ? real : 0, owner};
+    return (struct entry){getpgid(owner) >= 0 ? real : 0, owner};
 }
 
 uint16_t port_map_real(uint16_t known)

@@ -35,7 +35,7 @@ static uint16_t look_up(uint16_t port)
     }
     char *rest = NULL;
     const uint16_t real = (uint16_t)strtoul(text, &rest, 10);
-    return getpgid((pid_t)strtol(rest, NULL, 10)) > 0 ? real : 0;
+    return getpgid((pid_t)strtol(rest, NULL, 10)) >= 0 ? real : 0;
 }
 
 /* Under port 0, a socket is published with the port that it really has. */
