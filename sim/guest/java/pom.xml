@@ -223,9 +223,13 @@
         <!-- The tests need the finished jar as their agent, so make java-test runs them. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.7.0</version>
-        <configuration>
-          <skipTests>true</skipTests>
-        </configuration>
+        <!-- Even a skipped execution needs Maven 3.9, and Debian 12 has 3.8. -->
+        <executions>
+          <execution>
+            <id>default-test</id>
+            <phase>none</phase>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
