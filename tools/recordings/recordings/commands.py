@@ -147,7 +147,7 @@ def main() -> int:
             parsers[name].add_argument("--only", default="", metavar="REGEX", help="of the cases' ids")
     parsers["record"].add_argument("--seconds", type=float, default=60, help="the highest cost of a case")
     parsers["record"].add_argument("--again", action="store_true", help="also those in the pool")
-    parsers["conditions"].add_argument("--update", action="store_true", help=f"write {conditions.KNOWN}")
+    parsers["conditions"].add_argument("--update", action="store_true", help="write the lists of known ones")
     parsers["conditions"].add_argument("tests", nargs="*", help="unit tests that are built with counters")
     options = parser.parse_args()
     return 0 if options.function(options) else 1

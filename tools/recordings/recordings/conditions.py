@@ -19,7 +19,7 @@ from typing import Any
 from .counters import BINARY, BUILD, variables_for
 from .recording import KEPT, Recording
 
-KNOWN = KEPT / "undecided.txt"
+KNOWN = {"sim/judge/": KEPT / "undecided-judge.txt", "reports/story/": KEPT / "undecided-story.txt"}
 HEADING = """# For each line with conditions that never decide in a test: how many, its file, and its text.
 # `make conditions-update` writes this file.
 """
@@ -108,8 +108,9 @@ def check(tests: list[str], recordings: list[Recording], updates: bool) -> bool:
         lines = read_counters(Path(name))
         rules = idle_rules(Path(name, "rules").read_text(encoding="utf-8"))
     if updates:
-        KNOWN.write_text(listed(lines), encoding="utf-8")
-    new = new_lines(lines, KNOWN.read_text(encoding="utf-8"))
+        for folder, path in KNOWN.items():
+            path.write_text(listed(line for line in lines if line.file.startswith(folder)), encoding="utf-8")
+    new = new_lines(lines, "".join(path.read_text(encoding="utf-8") for path in KNOWN.values()))
     for line in new:
         print(f"{line.file}:{line.number}: {line.undecided} of {line.conditions} never decide: {line.text}")
     if new:
