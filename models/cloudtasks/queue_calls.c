@@ -2,7 +2,7 @@
 #include "models/cloudtasks/state.h"
 #include "models/freedoms.h"
 #include "models/provided.h"
-#include "sim/core/engine/feed.h"
+#include "sim/core/engine/descriptor.h"
 
 static enum cloudtasks_queue_state state_of(const struct queue *queue)
 {
@@ -137,7 +137,8 @@ void cloudtasks_call_create_queue(struct cloudtasks *state,
     struct queue *queue = NULL;
     const enum port_code code = cloudtasks_queue_create(state, asked, &queue);
     /* In production, a worker that makes sure of its queue finds the one that the options describe. */
-    if (queue != NULL && (provided_by_run(request) || feed_of(state->env.world) != NULL)) {
+    if (queue != NULL &&
+        (provided_by_run(request) || engine_descriptor_of_run(state->env.world)->fetches_input)) {
         if (queue->tombstone_ttl == 0) {
             queue->tombstone_ttl = cloudtasks_option(state, OPTION_TOMBSTONE_TTL);
         }

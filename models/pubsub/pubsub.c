@@ -8,6 +8,7 @@
  * Journal: WORLD_CREATED for each stored message, with the topic as its resource and the message id
  * as its generation; WORLD_VISIBLE for what the consumer receives and does. */
 #include "models/pubsub/state.h"
+#include "sim/core/engine/descriptor.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/format.h"
 
@@ -151,7 +152,7 @@ static void handle(void *state, const struct model_request *request, struct mode
     struct pubsub *model = state;
     scratch_reset(&model->scratch);
     model->digest = digest_fold(model->digest, request->request);
-    model->serves_worker |= feed_of(model->env.world) != NULL;
+    model->serves_worker |= engine_descriptor_of_run(model->env.world)->fetches_input;
     model->reader = (struct feed_reader){request->sender, request->attempt};
     handlers[request->method->id](model, request, replies);
     pubsub_streams_wake(model, world_now(model->env.world));

@@ -182,15 +182,16 @@ static bool take_volume(const struct value_rule *rule, const char *value, struct
 #define LENGTHS "a duration such as 90s, 30 min or 1h30m"
 
 #define SWITCH                    NULL
+#define FLAG(name)                NULL
 #define TEXT(name)                take_text, "a value that is not empty", AT(name, const char *)
 #define NUMBER(name, least, most) take_number, AT(name, uint64_t), .min = (least), .max = (most)
 #define DURATION(name)            take_duration, LENGTHS, AT(name, nanos), .max = UINT64_MAX
 #define WINDOW(name)                                                                               \
     take_duration, "a duration such as 45m, 1.5h or 7d, up to 365d", AT(name, nanos),              \
         .max = DAYS(365)
-#define MARGIN(name)              take_margin, "0s, or " LENGTHS, AT(name, int64_t)
-#define OWN(reader, allowed)      (reader), .allowed_or_null = (allowed)
-#define REPEATED(reader, allowed) OWN(reader, allowed), .may_repeat = true
+#define MARGIN(name)                  take_margin, "0s, or " LENGTHS, AT(name, int64_t)
+#define OWN(type, name, allowed)      take_##name, .allowed_or_null = (allowed)
+#define REPEATED(name, most, allowed) take_##name, .allowed_or_null = (allowed), .may_repeat = true
 
 static const struct value_rule values[OPTION_COUNT] = {
 #define X(id, name, placeholder, value, ...) [OPTION_##id] = {.take_or_null = value},

@@ -34,7 +34,7 @@ static void the_overview_has_the_everyday_commands_and_points_to_the_rest(void *
 static void each_flag_is_in_the_help_of_a_command(void **state)
 {
     workshop_must(*state,
-                  "sed -n 's/^X([A-Z_]*, \"\\(-[a-z-]*\\)\".*/\\1/p' "
+                  "sed -n 's/^[XW]([A-Z_]*, \"\\(-[a-z-]*\\)\".*/\\1/p' "
                   "\"$ROOT/scenarios/read/options.def\" | sort >all && grep -xe --checklist all",
                   0);
     workshop_must(

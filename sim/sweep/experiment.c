@@ -2,7 +2,7 @@
 
 #include "reports/story/facts/chain.h"
 #include "scenarios/read/services/catalogue.h"
-#include "sim/core/engine/feed.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/os/interrupt.h"
 
 #define STEPS_MAX    64u
@@ -29,7 +29,7 @@ static bool is_compared(const struct traced_run *run, const struct chain *chain,
 static bool has_stored(const struct traced_run *run, uint32_t at)
 {
     const struct journal_entry *entry = trace_entry(run, at);
-    return entry->kind == WIRE_ANSWERED && feed_of(run->world) != NULL &&
+    return entry->kind == WIRE_ANSWERED && engine_descriptor_of_run(run->world)->fetches_input &&
            (trace_find(run, WORLD_CREATED, entry->request, at) != NO_POSITION ||
             trace_find(run, WORLD_REPLACED, entry->request, at) != NO_POSITION);
 }

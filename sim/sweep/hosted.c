@@ -2,6 +2,7 @@
 #include "sim/sweep/hosted.h"
 
 #include "scenarios/read/project/expectation.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/result.h"
 #include "sim/hosted/destinations/decoder.h"
 #include "sim/hosted/destinations/real_server.h"
@@ -32,10 +33,6 @@
 #include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
-
-#define REPEAT_JOB     2u
-#define REPEAT_WORKER  10u
-#define REPEAT_DEFAULT 32u
 
 #define ROWS_PER_PROGRESS 250u /* as much work as a checkpoint, for the time limit of a run */
 
@@ -359,11 +356,13 @@ static enum status describe(struct hosted *hosted, const struct options *options
 static enum status
 try_open(const struct options *options, bool *needs_real_time, struct hosted **hosted)
 {
+    const struct worker_flags *worker = options->worker_or_null;
+    const enum engine_kind kind = worker == NULL                ? ENGINE_FLINK
+                                  : worker->job_or_null != NULL ? ENGINE_FLINK_JOB
+                                                                : ENGINE_WORKER;
     struct board *board =
-        board_create(options->given[OPTION_REPEAT]                  ? (uint32_t)options->repeat
-                     : options->worker_or_null == NULL              ? REPEAT_DEFAULT
-                     : options->worker_or_null->job_or_null != NULL ? REPEAT_JOB
-                                                                    : REPEAT_WORKER);
+        board_create(options->given[OPTION_REPEAT] ? (uint32_t)options->repeat
+                                                   : engine_descriptors[kind].repeats_default);
     if (board == NULL) {
         complain("no memory for a hosted sink");
         return STATUS_INTERNAL;

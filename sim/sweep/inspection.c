@@ -4,7 +4,7 @@
 #include "reports/story/words/story.h"
 #include "reports/story/words/swimlane.h"
 #include "scenarios/read/services/catalogue.h"
-#include "sim/core/engine/feed.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/link/call_site.h"
 #include "sim/os/interrupt.h"
 #include "sim/sweep/excerpt.h"
@@ -403,7 +403,7 @@ void inspection_add(struct session *session,
         session, reproducer, copy_without(texts, &recorded, UINT32_MAX)};
     const struct traced_run run = reproducer_traced(reproducer, texts);
     const struct diagnosis diagnosis = diagnose(&run, finding);
-    const bool is_worker = feed_of(run.world) != NULL;
+    const bool is_worker = engine_descriptor_of_run(run.world)->fetches_input;
     struct code ran = code_of_last_run(session);
     const struct code code =
         is_worker ? (struct code){0} : ran; /* a worker's places come from its calls */

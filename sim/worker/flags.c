@@ -95,11 +95,31 @@ static const char *read_history(struct text_pool *pool, struct worker_flags *fla
     return count == 0 ? NULL : name_of(pool, words, count);
 }
 
-static const char *take(struct options *options, enum option_id id, const char **value)
+/* An option that options.def marks with W. */
+struct member {
+    enum option_id id;
+    bool is_text;
+    size_t offset;            /* in struct worker_flags */
+    size_t offset_in_options; /* of a text */
+};
+
+#define AT_TEXT(name) true, offsetof(struct worker_flags, name), offsetof(struct options, name)
+#define AT_FLAG(name) false, offsetof(struct worker_flags, name), 0
+
+static const struct member members[] = {
+#define X(...)
+#define W(id, name, placeholder, value, ...) {OPTION_##id, AT_##value},
+#include "scenarios/read/options.def"
+#undef X
+};
+
+/* The same options mean something else for a sink, so the session must not see them. */
+static const char *take(struct options *options, const struct member *member)
 {
+    const char **value = (void *)((char *)options + member->offset_in_options);
     const char *taken = *value;
     *value = NULL;
-    options->given[id] = false;
+    options->given[member->id] = false;
     return taken;
 }
 
@@ -169,35 +189,23 @@ take_flags(struct text_pool *pool, struct options *options, bool is_subject)
                                    is_saved_on_models(options->arguments[0]);
     flags->repeats_run = !is_subject;
     flags->out = options->out != NULL ? options->out : OUT_FOLDER_DEFAULT;
-    flags->records = take(options, OPTION_RECORDS, &options->records);
-    flags->key = take(options, OPTION_KEY, &options->key);
-    const bool is_folder = options->schema != NULL && folder_is_readable(options->schema);
-    *(is_folder ? &flags->migrations : &flags->schema) =
-        take(options, OPTION_SCHEMA, &options->schema);
-    flags->guarantee = take(options, OPTION_GUARANTEE, &options->guarantee);
-    flags->destination = take(options, OPTION_DESTINATION, &options->destination);
-    flags->push = take(options, OPTION_PUSH, &options->push);
-    flags->event = take(options, OPTION_EVENT, &options->event);
-    flags->no_retry = options->given[OPTION_NO_RETRY];
-    flags->tasks = take(options, OPTION_TASKS, &options->tasks);
-    flags->subscription = take(options, OPTION_SUBSCRIPTION, &options->subscription);
-    flags->queue = take(options, OPTION_QUEUE, &options->queue);
-    flags->function = take(options, OPTION_FUNCTION, &options->function);
-    flags->setup = take(options, OPTION_SETUP, &options->setup);
-    flags->message_schema = take(options, OPTION_MESSAGE_SCHEMA, &options->message_schema);
-    flags->require = take(options, OPTION_REQUIRE, &options->require);
-    flags->ignore = take(options, OPTION_IGNORE, &options->ignore);
-    flags->source = take(options, OPTION_SOURCE, &options->source);
-    flags->dead_letters = take(options, OPTION_DEAD_LETTERS, &options->dead_letters);
-    flags->compare = take(options, OPTION_COMPARE, &options->compare);
-    flags->server = take(options, OPTION_SERVER, &options->server);
-    flags->auto_restart = options->given[OPTION_AUTO_RESTART];
+    for (size_t i = 0; i < ARRAY_COUNT(members); i++) {
+        const struct member *member = &members[i];
+        void *own = (char *)flags + member->offset;
+        if (member->is_text) {
+            *(const char **)own = take(options, member);
+        } else {
+            *(bool *)own = options->given[member->id];
+        }
+    }
+    if (flags->schema != NULL && folder_is_readable(flags->schema)) {
+        flags->migrations = flags->schema;
+        flags->schema = NULL;
+    }
     options->given[OPTION_AUTO_RESTART] = false;
     flags->volumes = memcpy(text_memory(pool, VOLUMES_MAX + 1, sizeof(*flags->volumes)),
                             options->volumes,
                             options->volume_count * sizeof(*flags->volumes));
-    flags->avoids_namespaces = options->given[OPTION_NO_NAMESPACES];
-    flags->avoids_probes = options->given[OPTION_NO_COVERAGE];
     flags->shows_details = report_detail_of(options->given[OPTION_VERBOSE]) != REPORT_DETAIL_BRIEF;
     options->worker_or_null = flags;
     return flags;
@@ -275,39 +283,31 @@ const char *worker_flags_take(struct text_pool *pool, struct options *options, b
                         : refuse_own_flags(pool, options, is_subject));
 }
 
+static const char *
+with_option(struct text_pool *pool, const char *text, enum option_id id, const char *value_or_null)
+{
+    return value_or_null == NULL
+               ? text
+               : text_format(
+                     pool, "%s %s %s", text, option_name(id), text_shell_word(pool, value_or_null));
+}
+
 const char *worker_flags_selection(struct text_pool *pool, const struct worker_flags *flags)
 {
-    const struct {
-        enum option_id id;
-        const char *value;
-    } given[] = {
-        {OPTION_RECORDS, flags->records},     {OPTION_KEY, flags->key},
-        {OPTION_SCHEMA, flags->schema},       {OPTION_SCHEMA, flags->migrations},
-        {OPTION_GUARANTEE, flags->guarantee}, {OPTION_DESTINATION, flags->destination},
-        {OPTION_TASKS, flags->tasks},         {OPTION_SUBSCRIPTION, flags->subscription},
-        {OPTION_QUEUE, flags->queue},         {OPTION_FUNCTION, flags->function},
-        {OPTION_SETUP, flags->setup},         {OPTION_MESSAGE_SCHEMA, flags->message_schema},
-        {OPTION_REQUIRE, flags->require},     {OPTION_IGNORE, flags->ignore},
-        {OPTION_SOURCE, flags->source},       {OPTION_DEAD_LETTERS, flags->dead_letters},
-        {OPTION_COMPARE, flags->compare},     {OPTION_SERVER, flags->server},
-        {OPTION_EVENT, flags->event},         {OPTION_PUSH, flags->push}};
     const char *text = "";
-    for (size_t i = 0; i < ARRAY_COUNT(given); i++) {
-        if (given[i].value != NULL) {
-            text = text_format(pool,
-                               "%s %s %s",
-                               text,
-                               option_name(given[i].id),
-                               text_shell_word(pool, given[i].value));
+    for (size_t i = 0; i < ARRAY_COUNT(members); i++) {
+        const struct member *member = &members[i];
+        const void *own = (const char *)flags + member->offset;
+        if (member->is_text) {
+            text = with_option(pool, text, member->id, *(const char *const *)own);
+        } else if (*(const bool *)own) {
+            text = text_format(pool, "%s %s", text, option_name(member->id));
         }
     }
-    text = text_format(pool, "%s%s", text, flags->avoids_probes ? " --no-coverage" : "");
+    text = with_option(pool, text, OPTION_SCHEMA, flags->migrations);
     for (const char *const *volume = flags->volumes; *volume != NULL; volume++) {
-        text = text_format(pool, "%s --volume %s", text, text_shell_word(pool, *volume));
+        text = with_option(pool, text, OPTION_VOLUME, *volume);
     }
-    text = text_format(pool, "%s%s", text, flags->auto_restart ? " --auto-restart" : "");
-    text = text_format(pool, "%s%s", text, flags->no_retry ? " --no-retry" : "");
-    text = text_format(pool, "%s%s", text, flags->avoids_namespaces ? " --no-namespaces" : "");
     if (flags->job_or_null != NULL) {
         return text_format(pool, "%s%s", text, flags->job_or_null->selection);
     }

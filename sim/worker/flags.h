@@ -8,39 +8,23 @@
 
 #define SAVED_SERVER "server: " /* begins the note of a saved failure that names its real servers */
 
-/* Each flag is NULL if it was not given. */
+#define WORKER_MEMBER_TEXT(name) const char *name;
+#define WORKER_MEMBER_FLAG(name) bool name;
+
+/* Each text is NULL if it was not given. */
 struct worker_flags {
     const char *const *words;                    /* the command; NULL last */
     const struct flink_job_command *job_or_null; /* that has made the command */
-    const char *records;
-    const char *key;
-    const char *schema;
-    const char *migrations; /* --schema, if that is a folder */
-    const char *guarantee;
-    const char *destination;
-    const char *push;
-    const char *event;
-    const char *tasks;
-    const char *subscription;
-    const char *queue;
-    const char *function;
-    const char *setup;
-    const char *message_schema;
-    const char *require;
-    const char *ignore;
-    const char *source;
-    const char *dead_letters;
-    const char *compare;
-    const char *server;
+#define X(...)
+#define W(id, name, placeholder, value, ...) WORKER_MEMBER_##value
+#include "scenarios/read/options.def"
+#undef X
+    const char *migrations;     /* in place of `schema`, if that is a folder */
     const char *const *volumes; /* NULL last */
-    bool auto_restart;
-    bool no_retry;
-    bool avoids_namespaces;
     bool repeats_run_on_models; /* the command's saved failure used no real server */
     const char *const
         *archived_words_or_null; /* the command, if `words` names the history of an archive */
     bool repeats_run;            /* the command replays, shrinks or explains a saved failure */
-    bool avoids_probes;          /* --no-coverage */
     bool shows_details;          /* --verbose, or a long report */
     const char *out;             /* the folder for saved files */
     struct bytes history; /* the content of the file that stands in for the command; or empty */

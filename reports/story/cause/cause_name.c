@@ -4,7 +4,7 @@
 #include "reports/story/journal/entries.h"
 #include "reports/story/journal/phrase.h"
 #include "reports/story/journal/stack_trace.h"
-#include "sim/core/engine/feed.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/ledger/oracle_ledger.h"
 #include "sim/core/ledger/oracle_set.h"
 #include "sim/core/model.h"
@@ -274,7 +274,7 @@ static const char *call_name(const struct traced_run *run, const struct diagnosi
     case NAMES_WRITE:
         return group_exists(run->world) ? "put" : "write";
     case NAMES_FLUSH:
-        return feed_of(run->world) != NULL &&
+        return engine_descriptor_of_run(run->world)->fetches_input &&
                        (diagnosis->class == FINDING_STUCK || diagnosis->step == STEP_NOT_CONNECTED)
                    ? "worker"
                : group_exists(run->world) ? "preCommit"

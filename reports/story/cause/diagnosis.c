@@ -8,6 +8,7 @@
 #include "reports/story/facts/worker_steps.h"
 #include "reports/story/journal/finding_text.h"
 #include "sim/core/audit.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/ledger/oracle_ledger.h"
 #include "sim/core/reading.h"
 
@@ -93,7 +94,7 @@ static void widen_chain(struct analysis *analysis, const struct finding *finding
         add_faulted_requests(analysis);
         add_requests_of_close(analysis, diagnosis->step == STEP_FAILURE ? diagnosis->position : 0);
     }
-    if (feed_of(run->world) != NULL) {
+    if (engine_descriptor_of_run(run->world)->fetches_input) {
         add_faulted_requests(analysis);
     }
     chain_add_calls(run, chain);
@@ -104,8 +105,8 @@ static enum topic
 topic_of(const struct traced_run *run, const struct finding *finding, record_id record)
 {
     const bool has_rows = record != 0 && run->transcript_or_null != NULL;
-    if (feed_of(run->world) != NULL && finding->subject_kind == SUBJECT_EFFECT &&
-        finding->subject < AUDIT_FLAW_COUNT) {
+    if (engine_descriptor_of_run(run->world)->fetches_input &&
+        finding->subject_kind == SUBJECT_EFFECT && finding->subject < AUDIT_FLAW_COUNT) {
         return TOPIC_AUDIT;
     }
     switch (finding->class) {

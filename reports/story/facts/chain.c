@@ -4,6 +4,7 @@
 
 #include "reports/story/journal/entries.h"
 #include "reports/story/journal/message_text.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/feed.h"
 #include "sim/core/outputs.h"
 #include "sim/os/words.h"
@@ -126,7 +127,7 @@ static bool follow_request(struct follower *follower,
                            const struct printed_message *request)
 {
     /* A worker's subscription or topic may well have the name of its table. */
-    if (feed_of(follower->run->world) != NULL && request->method != NULL &&
+    if (engine_descriptor_of_run(follower->run->world)->fetches_input && request->method != NULL &&
         words_contain(FEED_READING_CALLS " " FEED_RELEASING_CALLS,
                       bytes_of_text(request->method->name))) {
         return false;
@@ -134,7 +135,8 @@ static bool follow_request(struct follower *follower,
     const bool carries =
         chain_index_in(follower->run, request, follower->chain.record) < request->record_count;
     /* A worker may look a row up before it writes or skips it. */
-    if (carries && feed_of(follower->run->world) != NULL && message_is_read(request)) {
+    if (carries && engine_descriptor_of_run(follower->run->world)->fetches_input &&
+        message_is_read(request)) {
         follower->follows[entry->request] = true;
         return true;
     }

@@ -1,6 +1,7 @@
 #include "reports/story/facts/events.h"
 
 #include "reports/story/journal/entries.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/flink_job.h"
 #include "sim/core/engine/group.h"
 #include "sim/core/link/failure.h"
@@ -88,7 +89,7 @@ static bool expires_state(const struct premise_subject *subject, uint32_t at)
 static bool is_unpublished(const struct premise_subject *subject, uint32_t at)
 {
     const record_id record = entry_of(subject, at)->record;
-    bool is = record != 0 && feed_of(subject->run->world) != NULL;
+    bool is = record != 0 && engine_descriptor_of_run(subject->run->world)->fetches_input;
     for (uint32_t i = 0; is && i < at; i++) {
         is = !entry_delivers(entry_of(subject, i), record);
     }
@@ -103,7 +104,7 @@ static bool copies_in_abort(const struct premise_subject *subject, uint32_t at)
                is_unpublished(subject, subject->position);
     }
     return subject->record != 0 && is_own(subject, at, HOST_INJECTED) &&
-           feed_of(subject->run->world) != NULL;
+           engine_descriptor_of_run(subject->run->world)->fetches_input;
 }
 
 static bool calls_commit(const struct premise_subject *subject, uint32_t at)

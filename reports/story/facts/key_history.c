@@ -2,7 +2,7 @@
 
 #include "reports/story/journal/entries.h"
 #include "reports/story/journal/phrase.h"
-#include "sim/core/engine/feed.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/os/words.h"
 
 #include <inttypes.h>
@@ -152,7 +152,7 @@ static const char *change_text(const struct traced_run *run, record_id record)
         value.size--;
     }
     /* A worker's message is no change of a key. */
-    const bool has_kind = feed_of(run->world) == NULL;
+    const bool has_kind = !engine_descriptor_of_run(run->world)->fetches_input;
     return phrase(run,
                   "{record} %" PRIu32 " %s%s%s%s",
                   record,
@@ -168,7 +168,7 @@ static const char *effect_text(const struct traced_run *run, const struct key_ef
     const uint32_t issued = issue_of(run, effect->position);
     /* A worker may write one message to several tables. */
     const char *place =
-        feed_of(run->world) == NULL
+        !engine_descriptor_of_run(run->world)->fetches_input
             ? ""
             : text_format(run->texts, " in %s", trace_resource(run, entry->resource));
     return text_format(run->texts,

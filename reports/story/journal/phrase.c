@@ -1,5 +1,6 @@
 #include "reports/story/journal/phrase.h"
 
+#include "sim/core/engine/descriptor.h"
 #include "sim/os/buffer.h"
 #include "sim/os/words.h"
 
@@ -70,7 +71,9 @@ const char *phrase_fill(struct text_pool *texts,
 
 enum feed_kind phrase_source(const struct traced_run *run)
 {
-    return feed_of(run->world) == NULL ? FEED_NONE : feed_source(feed_of(run->world))->kind;
+    return !engine_descriptor_of_run(run->world)->fetches_input
+               ? FEED_NONE
+               : feed_source(feed_of(run->world))->kind;
 }
 
 const struct engine_words *phrase_release_words(const struct traced_run *run)

@@ -6,6 +6,7 @@
 #include "reports/story/journal/phrase.h"
 #include "reports/timeline.h"
 #include "sim/core/engine/crash.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/feed.h"
 #include "sim/core/engine/flink_job.h"
 #include "sim/core/engine/terms.h"
@@ -202,7 +203,8 @@ static const char *default_effect(const struct traced_run *run, const struct jou
         if (outputs_other_of(run->world, entry) != 0) {
             return text_format(texts, "%s, which is not a destination, was written", name);
         }
-        if (entry->record == 0 && entry->request != 0 && feed_of(run->world) != NULL) {
+        if (entry->record == 0 && entry->request != 0 &&
+            engine_descriptor_of_run(run->world)->fetches_input) {
             return text_format(texts, "%s was written", name);
         }
         return entry->record == 0
@@ -250,7 +252,8 @@ static struct bytes resource_name(void *context, uint32_t resource)
 
 static bool is_hosted(const struct traced_run *run)
 {
-    return run->world->kind_counts[HOST_CALL] > 0 || feed_of(run->world) != NULL;
+    return run->world->kind_counts[HOST_CALL] > 0 ||
+           engine_descriptor_of_run(run->world)->fetches_input;
 }
 
 static const char *fault_sentence(const struct traced_run *run, const struct journal_entry *entry)
@@ -264,15 +267,15 @@ static const char *fault_sentence(const struct traced_run *run, const struct jou
                    : "injected fault: the schema registry is unavailable (503)";
     }
     const struct failure *failure = failure_met(run->world, entry);
-    if (terms_of(run->world)->runs_cluster && entry->code == FAULT_CRASH) {
+    if (engine_descriptor_of_run(run->world)->runs_cluster && entry->code == FAULT_CRASH) {
         return entry->b == FLINK_JOB_TASK_FAULT ? "injected fault: an exception in a task"
                                                 : "injected fault: the cluster is killed";
     }
-    if (feed_of(run->world) != NULL && entry->code == FAULT_CRASH) {
+    if (engine_descriptor_of_run(run->world)->fetches_input && entry->code == FAULT_CRASH) {
         return entry->b == FEED_SIGTERM ? "injected fault: SIGTERM" : "injected fault: SIGKILL";
     }
-    const bool is_slow_write =
-        feed_of(run->world) != NULL && entry->code == FAULT_LATENCY && entry->request == 0;
+    const bool is_slow_write = engine_descriptor_of_run(run->world)->fetches_input &&
+                               entry->code == FAULT_LATENCY && entry->request == 0;
     if (is_slow_write && entry->b == FEED_SIGSTOP) {
         return text_format(run->texts,
                            "injected fault: the process is suspended for %" PRIu64 " s",
@@ -288,7 +291,8 @@ static const char *fault_sentence(const struct traced_run *run, const struct jou
     if (entry->request != 0) {
         text = text_format(run->texts, "%s on request %" PRIu32, text, entry->request);
     }
-    if (failure != NULL && entry->record != 0 && feed_of(run->world) != NULL) {
+    if (failure != NULL && entry->record != 0 &&
+        engine_descriptor_of_run(run->world)->fetches_input) {
         const bool is_copy = strcmp(failure->name, "aborted_only") != 0;
         text = phrase(run,
                       "%s, %s {record} %" PRIu32,

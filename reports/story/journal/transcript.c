@@ -3,7 +3,7 @@
 
 #include "reports/story/journal/log_lines.h"
 #include "reports/story/journal/message_text.h"
-#include "sim/core/engine/terms.h"
+#include "sim/core/engine/descriptor.h"
 #include "sinks/base/format.h"
 #include "sinks/port/wellknown.h"
 
@@ -305,8 +305,9 @@ static void observe(struct world_observer *observer,
     kept.status_message = keep_text(transcript, status_message_of(&texts, detail));
     /* The text of a whole job's failure is all that is known of its exception. */
     kept.text = keep_text(transcript,
-                          terms_of(world)->runs_cluster ? transcript_long_line(&texts, detail->text)
-                                                        : transcript_line(&texts, detail->text));
+                          engine_descriptor_of_run(world)->runs_cluster
+                              ? transcript_long_line(&texts, detail->text)
+                              : transcript_line(&texts, detail->text));
     const char *sender = sender_of(observer, detail);
     if (sender != NULL) {
         kept.sender_or_null = keep_text(transcript, transcript_line(&texts, bytes_of_text(sender)));

@@ -2,7 +2,7 @@
 
 #include "reports/story/cause/title.h"
 #include "reports/story/journal/phrase.h"
-#include "sim/core/engine/terms.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/os/words.h"
 
 #define X(constant, text, premises)                                                                \
@@ -54,10 +54,10 @@ static enum remedy remedy_of_job(enum step_kind step)
 
 static enum remedy remedy_of(const struct traced_run *run, const struct diagnosis *diagnosis)
 {
-    if (terms_of(run->world)->keeps_state) {
+    if (engine_descriptor_of_run(run->world)->keeps_state) {
         return remedy_of_job(diagnosis->step);
     }
-    const bool is_worker = feed_of(run->world) != NULL;
+    const bool is_worker = engine_descriptor_of_run(run->world)->fetches_input;
 
     const enum remedy own = is_worker ? against_repeats(run, diagnosis) : diagnosis->remedy;
     const enum step_kind step =

@@ -2,7 +2,7 @@
 
 #include "reports/story/words/story.h"
 #include "sim/core/audit.h"
-#include "sim/core/engine/feed.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/judge/explain/wording.h"
 #include "sim/judge/monitor.h"
 
@@ -30,7 +30,7 @@ struct row_pair rows_of(const struct traced_run *run,
                         const struct diagnosis *diagnosis)
 {
     const enum step_kind step = diagnosis->step;
-    if (feed_of(run->world) != NULL) {
+    if (engine_descriptor_of_run(run->world)->fetches_input) {
         const bool is_of_value =
             step == STEP_WRONG_VALUE || step == STEP_UNFILTERED || step == STEP_JOB_STATE_LOST;
         return is_of_value && audit_judging_or_null(run->world) != NULL ? of_worker(run, diagnosis)

@@ -3,7 +3,7 @@
 #include "reports/story/facts/worker_steps.h"
 #include "reports/story/words/swimlane_words.h"
 #include "scenarios/read/services/catalogue.h"
-#include "sim/core/engine/feed.h"
+#include "sim/core/engine/descriptor.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -91,7 +91,8 @@ static void follow_requests(struct maker *maker)
     maker->writes = text_memory(maker->texts, (size_t)maker->request_count + 1, sizeof(bool));
     const struct traced_run *run = maker->run;
     maker->is_sender = text_memory(maker->texts, (size_t)maker->journal->count + 1, sizeof(bool));
-    const bool is_of_worker = maker->options->chain_or_null != NULL && feed_of(run->world) != NULL;
+    const bool is_of_worker = maker->options->chain_or_null != NULL &&
+                              engine_descriptor_of_run(run->world)->fetches_input;
     uint32_t early = is_about_record || is_of_worker || maker->is_focused ? 0 : REQUESTS_SHOWN;
     for (uint32_t i = 0; i < maker->journal->count; i++) {
         const struct journal_entry *entry = journal_at(maker->journal, i);

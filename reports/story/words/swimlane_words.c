@@ -7,6 +7,7 @@
 #include "reports/story/words/outline.h"
 #include "reports/timeline.h"
 #include "sim/core/engine/crash.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/feed.h"
 #include "sim/core/model.h"
 #include "sim/core/tape/fault.h"
@@ -137,7 +138,8 @@ static const char *name_of(const struct traced_run *run, lane who)
 static lane reader_of(const struct traced_run *run, uint32_t position)
 {
     const struct journal_entry *read = trace_entry(run, position);
-    const uint32_t count = feed_of(run->world) != NULL ? 0 : run->world->journal->count;
+    const uint32_t count =
+        engine_descriptor_of_run(run->world)->fetches_input ? 0 : run->world->journal->count;
     uint32_t request = 0;
     for (uint32_t i = position + 1; i < count && request == 0; i++) {
         const struct journal_entry *later = trace_entry(run, i);
@@ -214,8 +216,8 @@ void swimlane_columns_init(struct swimlane_columns *columns,
     };
     if (!has_only_client(&run)) {
         add(columns, lane_make(LANE_SOURCE, 0), "");
-        if (feed_of(run.world) ==
-            NULL) { /* a worker's first service may be one that it never uses */
+        if (!engine_descriptor_of_run(run.world)
+                 ->fetches_input) { /* a worker's first service may be one that it never uses */
             add(columns, lane_make(LANE_SERVICE, 0), "");
         }
     }
@@ -279,7 +281,7 @@ const char *swimlane_words(const struct traced_run *run, uint32_t position)
     case HOST_REGION_STARTED:
         return start_words(run->texts, entry);
     case HOST_INJECTED:
-        if (feed_of(run->world) != NULL) {
+        if (engine_descriptor_of_run(run->world)->fetches_input) {
             break; /* the trace names a worker's signals and held writes */
         }
         return crash_is_of_other_task(entry) ? "injected: another task fails"

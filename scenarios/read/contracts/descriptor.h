@@ -1,8 +1,8 @@
-/* What each engine supports, and the words with which reports speak of it. Code asks for an ability or a
- * word, never for the engine's name. `sinkproof list engines` prints the abilities. */
+/* The descriptor (sim/core/engine/descriptor.h) of a program before it runs, and the words for its source. */
 #ifndef SCENARIOS_READ_CONTRACTS_DESCRIPTOR_H
 #define SCENARIOS_READ_CONTRACTS_DESCRIPTOR_H
 
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/feed.h"
 #include "sinks/sink.h"
 
@@ -13,32 +13,6 @@ struct engine_words {
     const char *release;    /* the event after which the source does not send an item again */
     const char *to_release; /* the same as a verb, with its object */
     const char *released;   /* completes "the ITEM was ..." */
-};
-
-struct engine_descriptor {
-    const char *name;
-    /* It declares its destination and rows. Otherwise, runs without faults show them. */
-    bool has_contract;
-    bool has_checkpoints;
-    /* It chooses when to read and to release its input, so no interval of the engine paces it. */
-    bool fetches_input;
-    bool has_virtual_time;
-    /* Its client library meets failed connections, failed tokens and lasting silence. */
-    bool has_client_faults;
-    bool lists_unrun_lines;
-    bool finds_leaks;
-    bool takes_upgrade_flags;
-    bool takes_debug_port;
-    /* It keeps what it has read in state that checkpoints save, so a release does not say that a row is stored,
-     * and a result may stand for several rows. */
-    bool keeps_state;
-    /* One process is its whole cluster. So it has no second instance, and meets the faults of a cluster. */
-    bool runs_cluster;
-    bool has_graph; /* which it reports before it reads anything */
-    /* A long delay costs it a checkpoint in each interval, so only --survive measures a window, of downtime. */
-    bool has_dear_windows;
-    uint32_t cells_default; /* of an engine that fetches its input */
-    uint32_t seeds_default;
 };
 
 struct worker_terms;

@@ -13,9 +13,6 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define UPGRADE_SEEDS      24u
-#define UPGRADE_SEEDS_IN_C 400u
-
 static void add_limit(struct text_pool *texts, struct report_scope *scope, const char *text)
 {
     const char **limits = text_memory(texts, scope->limit_count + 1, sizeof *limits);
@@ -43,7 +40,7 @@ static struct options upgrade_options(const struct check *check)
     options.duration = 0;
     options.seed_from = NULL;
     options.seeds = (struct seed_range){
-        1, check->generator->session->hosted_or_null != NULL ? UPGRADE_SEEDS : UPGRADE_SEEDS_IN_C};
+        1, engine_descriptor_of(check->generator->settings.sink)->upgrade_seeds};
     options.repeat = 0;
     options.given[OPTION_SEEDS] = options.given[OPTION_REPEAT] = true;
     options.jobs = 1;

@@ -430,7 +430,7 @@ void jobs_list(struct generator *generator, struct buffer *jobs)
         list_for_worker(generator, worker_terms_of(sink), jobs);
         return;
     }
-    const bool is_hosted = hosted_type_of(sink) != NULL;
+    const bool is_hosted = engine_descriptor_of(sink)->is_hosted;
     const nanos period = pace_period(&generator->settings);
     const nanos interval = period < INTERVAL_MAX ? period : INTERVAL_MAX;
     /* Four rows come before each of two checkpoints, and two before the end. */

@@ -3,8 +3,8 @@
 #include "scenarios/read/contracts/sites.h"
 #include "sim/check/checklist/cells.h"
 #include "sim/check/checklist/whole_job.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/feed_plan.h"
-#include "sim/core/engine/terms.h"
 
 #include <string.h>
 
@@ -154,8 +154,9 @@ static void note_point(struct sighting *sighting,
                 sighting->had_prelude && sighting->aims_hit == sighting->script.aim_count,
             .is_after_checkpoint = checkpoint_count(world) > 0,
             .is_recovering = checkpoint_count(world) == sighting->checkpoints_at_prelude,
-            .job_moment =
-                terms_of(world)->runs_cluster ? flink_job_moment(feed_of(world)) : FLINK_JOB_IDLE,
+            .job_moment = engine_descriptor_of_run(world)->runs_cluster
+                              ? flink_job_moment(feed_of(world))
+                              : FLINK_JOB_IDLE,
         };
     }
     if (offer_or_null != NULL) {
@@ -242,7 +243,7 @@ uint32_t script_choose(void *data, const struct stage_draw *draw)
     }
     const bool is_after_aims = script->aim_count > 0 && sighting->aims_hit == script->aim_count;
     const uint32_t proof = outcome_at(draw, "worker.early_ack", "sigkill");
-    if (terms_of(draw->world_or_null)->runs_cluster) {
+    if (engine_descriptor_of_run(draw->world_or_null)->runs_cluster) {
         if (whole_job_has_point(sighting, draw->site, offer)) {
             note_point(sighting, draw, offer);
         }

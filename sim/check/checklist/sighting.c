@@ -4,7 +4,7 @@
 #include "sim/check/checklist/script.h"
 #include "sim/check/checklist/whole_job.h"
 #include "sim/core/audit.h"
-#include "sim/core/engine/terms.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/ledger/oracle_ledger.h"
 #include "sim/core/outputs.h"
 
@@ -433,7 +433,7 @@ void sighting_observe(void *data, struct reproducer *reproducer)
          site = site->next_or_null) {
         sighting->labels[sighting->label_count++] = site_label_of(site);
     }
-    if (terms_of(history.world)->runs_cluster) {
+    if (engine_descriptor_of_run(history.world)->runs_cluster) {
         whole_job_observe(sighting, &history.run);
     }
     sighting->has_more_points |= sighting->label_count == CALL_SITES_MAX;

@@ -3,6 +3,7 @@
  * seeds does. The search runs in a worker, whose best result so far survives a crash of the sink. */
 #include "sim/check/findings/minimize.h"
 
+#include "scenarios/read/contracts/descriptor.h"
 #include "sim/check/findings/awkward.h"
 #include "sim/check/generator/rule_terms.h"
 #include "sim/check/stages/probe.h"
@@ -20,7 +21,6 @@
 #define PASSES_MAX     4u
 #define GROUP_SIZE_MAX 16u
 #define GROUP_DIVISOR  4u
-#define FRESH_SEEDS    24u
 #define TAPE_ATTEMPTS  400u
 #define ENTRIES_MAX    65536u
 /* The effort is counted in events, not time, so that the result is the same on every machine. */
@@ -30,7 +30,6 @@
 #define LARGE_RUN_EVENTS      500u
 #define SMALL_LOOP_CHOICES    2u
 #define SMALL_LOOP_FAILURES   10u
-#define FRESH_SEEDS_HOSTED    4u
 /* Events say little about the cost of a hosted run, so that search also has a limit of real time. */
 #define HOSTED_MS_DEFAULT 45000u /* for all findings */
 #define HOSTED_MS_MIN     15000u /* for each */
@@ -70,9 +69,9 @@ static bool ends_process(const struct search *search)
            search->culprit.oracle == SUMMARY_ORACLE_HANG;
 }
 
-static bool is_hosted(const struct search *search)
+static const struct engine_descriptor *engine_of(const struct search *search)
 {
-    return search->scenario->config.job.host_or_null != NULL;
+    return engine_descriptor_of(search->generator->settings.sink);
 }
 
 /* UINT64_MAX: no limit. */
@@ -83,11 +82,13 @@ static uint64_t own_limit_ms(const struct search *search)
         return (uint64_t)options->shrink_for / NANOS_PER_MS;
     }
     const uint64_t of_duration = options->duration / NANOS_PER_MS / TIME_BUDGET_RESERVE;
-    if (is_hosted(search) && options->duration > 0 && of_duration < HOSTED_MS_DEFAULT) {
+    if (engine_of(search)->is_hosted && options->duration > 0 && of_duration < HOSTED_MS_DEFAULT) {
         return of_duration / search->sharers;
     }
     const uint64_t share = HOSTED_MS_DEFAULT / search->sharers;
-    return !is_hosted(search) ? UINT64_MAX : share > HOSTED_MS_MIN ? share : HOSTED_MS_MIN;
+    return !engine_of(search)->is_hosted ? UINT64_MAX
+           : share > HOSTED_MS_MIN       ? share
+                                         : HOSTED_MS_MIN;
 }
 
 static uint64_t limit_ms(const struct search *search)
@@ -136,7 +137,7 @@ static bool fails(struct search *search, struct run_request request)
     const uint64_t events = ends_process(search)
                                 ? EVENTS_PER_FORK
                                 : reproducer_result(search->reproducer)->events +
-                                      (is_hosted(search) ? EVENTS_PER_HOSTED_RUN : 0);
+                                      (engine_of(search)->is_hosted ? EVENTS_PER_HOSTED_RUN : 0);
     const struct tape recorded = reproducer_recorded(search->reproducer);
     struct best *best = search->best;
     search->events += events;
@@ -169,7 +170,8 @@ static void shrink_tape(struct search *search)
     struct shrinking *shrinking = memory_take(sizeof *shrinking);
     reproducer_use(search->reproducer, search->scenario);
     shrinking_run(shrinking, search->reproducer, &search->best->tape, &search->culprit, &limits);
-    search->events += is_hosted(search) ? shrinking->result.attempts * search->best_events : 0;
+    search->events +=
+        engine_of(search)->is_hosted ? shrinking->result.attempts * search->best_events : 0;
     search->runs += shrinking->result.attempts;
     (void)fails(search, reproducer_tape_request(&shrinking->result.tape));
     shrinking_free(shrinking);
@@ -347,10 +349,10 @@ static void shrink_size(struct search *search)
 
 static void simplify(struct search *search)
 {
-    const uint32_t seeds = is_hosted(search) ? FRESH_SEEDS_HOSTED : FRESH_SEEDS;
+    const uint32_t seeds = engine_of(search)->shrinking_seeds;
     const uint32_t count = search->generator->rules.pick_count;
     /* A sink in C runs so fast that the plain search needs no help. */
-    if (is_hosted(search)) {
+    if (engine_of(search)->is_hosted) {
         shrink_size(search);
         const uint32_t choices = search->best->tape.count;
         shrink_from_cause(search);
@@ -361,7 +363,8 @@ static void simplify(struct search *search)
     }
     shrink_tape(search);
     drop_preferences(search);
-    for (uint32_t size = is_hosted(search) ? GROUP_SIZE_MAX : 0; size > 1; size /= GROUP_DIVISOR) {
+    for (uint32_t size = engine_of(search)->is_hosted ? GROUP_SIZE_MAX : 0; size > 1;
+         size /= GROUP_DIVISOR) {
         reset_in_groups(search, size);
     }
     /* A pass ends at the last pick that the one before it simplified, unless it simplifies one itself. */
@@ -400,8 +403,8 @@ static void simplify_livelock(struct search *search)
 static bool is_small_loop(const struct search *search)
 {
     const struct world *world = reproducer_world(search->reproducer);
-    return is_hosted(search) && search->probe_or_null != NULL && search->probe_or_null->seed == 0 &&
-           world != NULL && search->best->tape.count > 0 &&
+    return engine_of(search)->is_hosted && search->probe_or_null != NULL &&
+           search->probe_or_null->seed == 0 && world != NULL && search->best->tape.count > 0 &&
            search->best->tape.count <= SMALL_LOOP_CHOICES &&
            world->kind_counts[HOST_HALF_FAILED] >= SMALL_LOOP_FAILURES;
 }

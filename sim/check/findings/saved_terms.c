@@ -1,5 +1,6 @@
 #include "sim/check/findings/saved_terms.h"
 
+#include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/contracts/type.h"
 #include "sim/check/generator/rule_terms.h"
 #include "sim/os/words.h"
@@ -342,7 +343,7 @@ adapt_values(struct generator *generator, struct saved_terms terms, struct setti
     const struct settings *settings = &generator->settings;
     struct ruleset *rules = &generator->rules;
     const bool is_window = window_length(settings, values) > 0;
-    const bool is_hosted = hosted_type_of(settings->sink) != NULL;
+    const bool is_hosted = engine_descriptor_of(settings->sink)->is_hosted;
     const struct setting_value *simplest =
         ruleset_apply(rules, generator->simplest_recipe, settings->texts);
     for (uint32_t i = 0; i < settings->count; i++) {

@@ -130,8 +130,9 @@ static bool draw_recipe(struct generator *generator, uint64_t key, struct pick *
 
 static uint64_t group_of(const struct generator *generator, uint64_t seed)
 {
-    return hosted_type_of(generator->settings.sink) != NULL ? seed
-                                                            : seed / GENERATOR_SEEDS_PER_SCENARIO;
+    return engine_descriptor_of(generator->settings.sink)->is_hosted
+               ? seed
+               : seed / GENERATOR_SEEDS_PER_SCENARIO;
 }
 
 /* Each refusal takes more picks from the simplest recipe, and the last draw takes them all. So a sink
@@ -144,7 +145,8 @@ derive(struct generator *generator, uint64_t seed, struct pick *recipe, bool kee
     for (uint32_t draw = 0; draw <= DRAWS_MAX && scenario == NULL; draw++) {
         const uint64_t key = digest_fold(digest_mix(group_of(generator, seed)), draw);
         (void)draw_recipe(generator, key, recipe);
-        if (generator->focus_or_null == NULL && hosted_type_of(generator->settings.sink) != NULL) {
+        if (generator->focus_or_null == NULL &&
+            engine_descriptor_of(generator->settings.sink)->is_hosted) {
             extremes_schedule(&generator->rules, seed, recipe);
         }
         if (seed > STEERING_PILOT_SEEDS && generator->focus_or_null == NULL) {
@@ -340,7 +342,7 @@ static void add_rules(struct generator *generator, const struct wiring *wiring)
     add_default_oracles(generator);
     if (engine_descriptor_of(generator->settings.sink)->fetches_input) {
         worker_rules_add(&generator->rules);
-    } else if (hosted_type_of(generator->settings.sink) != NULL) {
+    } else if (engine_descriptor_of(generator->settings.sink)->is_hosted) {
         hosted_add_rules(generator);
         contract_add_rules(generator);
     } else {

@@ -1,6 +1,7 @@
 /* Fits generated scenarios to a file of records. */
 #include "sim/check/generator/user_records.h"
 
+#include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/contracts/type.h"
 #include "scenarios/read/load/change_events.h"
 #include "scenarios/read/load/record_index.h"
@@ -52,7 +53,7 @@ static void pin_changes(const struct record_file *file, struct settings *setting
             assignment = "workload.changes=upserts";
         }
     }
-    if (hosted_type_of(settings->sink) == NULL) { /* whose contract says it */
+    if (!engine_descriptor_of(settings->sink)->is_hosted) { /* whose contract says it */
         pin(settings, assignment);
     }
     /* Rules take the primary key from it, so it loses the path of the envelope. */

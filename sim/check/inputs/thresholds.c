@@ -55,7 +55,7 @@ static const char *size_setting_of(const struct hosted_type *type)
 bool thresholds_are_sought(const struct generator *generator)
 {
     const struct settings *settings = &generator->settings;
-    return hosted_type_of(settings->sink) != NULL &&
+    return engine_descriptor_of(settings->sink)->is_hosted &&
            engine_descriptor_of(settings->sink)->has_contract &&
            generator->records.file.count == 0 &&
            !settings_at(settings, "workload.records")->pinned &&

@@ -1,6 +1,6 @@
 #include "sim/check/windows/outcome.h"
 
-#include "sim/core/engine/feed.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/ledger/oracle_ledger.h"
 #include "sim/core/ledger/recovery_window.h"
 #include "sinks/base/digest.h"
@@ -101,7 +101,9 @@ static void measure_redeliveries(const struct world *world, struct window_run *r
 {
     const struct delay *delay = delay_of(world);
     const struct journal *journal = world->journal;
-    for (uint32_t i = journal_first(journal); feed_of(world) != NULL && i < journal->count; i++) {
+    for (uint32_t i = journal_first(journal);
+         engine_descriptor_of_run(world)->fetches_input && i < journal->count;
+         i++) {
         const struct journal_entry *entry = journal_at(journal, i);
         if (entry->kind != HOST_RECORD || entry->time < delay->begin || entry->time >= delay->end) {
             continue;

@@ -97,7 +97,7 @@ static enum status measure(const struct measurement *measurement, struct generat
         .options = {.sink_or_null = sink,
                     .schema_or_null = generator->records.schema_or_null,
                     .folder_or_null = "."},
-        .is_hosted = hosted_type_of(sink) != NULL,
+        .is_hosted = engine_descriptor_of(sink)->is_hosted,
     };
     arm->is_protected = sink->guarantee >= SINK_EFFECTIVELY_ONCE;
     arm->is_staged = generator->simplest->config.facts.staged;

@@ -3,8 +3,6 @@
 #ifndef SIM_CORE_ENGINE_TERMS_H
 #define SIM_CORE_ENGINE_TERMS_H
 
-#include <stdbool.h>
-
 struct world;
 
 enum terms_engine {
@@ -17,10 +15,6 @@ enum terms_engine {
 
 struct terms {
     enum terms_engine engine;
-    bool has_committables;
-    /* As in the descriptor of the engine, for code that has only the run. */
-    bool keeps_state;
-    bool runs_cluster;
 #define X(slot, ...) const char *slot;
 #include "sim/core/engine/terms.def"
 #undef X

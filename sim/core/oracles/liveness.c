@@ -13,6 +13,7 @@
  * barrier (m-cs-18), a poisoned envelope (m-cs-24), a commit that cannot be cancelled (m-cs-27).
  * Not to be flagged: restarts before the heal, and timeouts that faults came between; a crash that is
  * noticed after it; a rescale; a declared reason, however it came about. */
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/terms.h"
 #include "sim/core/ledger/oracle_ledger.h"
 #include "sim/core/ledger/oracle_set.h"
@@ -129,7 +130,7 @@ static void at_end(void *state, struct judge *judge)
     }
     const struct terms *terms = terms_of(judge->world);
     char pending[sizeof ", 4294967295 committables pending"] = "";
-    if (terms->has_committables) {
+    if (engine_descriptor_of_run(judge->world)->has_committables) {
         (void)snprintf(pending, sizeof pending, ", %" PRIu32 " committables pending", ledger->held);
     }
     judge_violation(judge,

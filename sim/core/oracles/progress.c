@@ -6,6 +6,7 @@
  * Claims: BQ-EO-4, BQ-EO-13, BQ-EO-14, TX-BR-8, SP-LG-2. Mutants that must trip it: an answer that
  * restarts the job for ever (m-ct-03, m-cs-13), a wait behind the barrier (m-cs-18).
  * Not to be flagged: restarts on the way; time that passed. */
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/terms.h"
 #include "sim/core/ledger/oracle_ledger.h"
 #include "sim/core/ledger/oracle_set.h"
@@ -23,7 +24,7 @@ static void at_end(void *state, struct judge *judge)
     const bool has_failed = judge->end == RUN_END_FAILED;
     const struct terms *terms = terms_of(judge->world);
     char pending[sizeof ", 4294967295 committables pending"] = "";
-    if (terms->has_committables) {
+    if (engine_descriptor_of_run(judge->world)->has_committables) {
         (void)snprintf(pending, sizeof pending, ", %" PRIu32 " committables pending", ledger->held);
     }
     judge_violation(judge,

@@ -4,6 +4,7 @@
 #include "reports/story/facts/worker_steps.h"
 #include "reports/story/journal/log_lines.h"
 #include "scenarios/read/contracts/odd_records.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/feed_plan.h"
 
 #include <inttypes.h>
@@ -339,7 +340,7 @@ void clues_add_details(struct analysis *analysis)
     name_odd_record(analysis);
     add_local_failure(analysis);
     add_failure_before_giving_up(analysis);
-    if (feed_of(run->world) != NULL && run->transcript_or_null != NULL &&
+    if (engine_descriptor_of_run(run->world)->fetches_input && run->transcript_or_null != NULL &&
         analysis->diagnosis.position < run->world->journal->count) {
         show_suspension(analysis);
     }

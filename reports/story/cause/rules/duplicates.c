@@ -3,6 +3,7 @@
 #include "reports/story/facts/history.h"
 #include "reports/story/journal/message_text.h"
 #include "reports/timeline.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/flink_job.h"
 
 #include <inttypes.h>
@@ -147,7 +148,8 @@ static const char *describe_repetition(struct analysis *analysis)
         analysis_point_at(analysis, diagnosis->position);
         return "";
     case REPETITION_REDELIVERY:
-        return entry_has_operator_of(run, first, second) && feed_of(run->world) != NULL
+        return entry_has_operator_of(run, first, second) &&
+                       engine_descriptor_of_run(run->world)->fetches_input
                    ? phrase(run, "after the {worker} had got it again")
                    : text_format(run->texts,
                                  "after attempt %u read it again",
@@ -227,7 +229,8 @@ bool duplicate_gather(struct analysis *analysis)
 static void match_ignored_offset(struct analysis *analysis, uint32_t read)
 {
     const struct traced_run *run = analysis->run;
-    if (feed_of(run->world) == NULL || read >= run->world->journal->count) {
+    if (!engine_descriptor_of_run(run->world)->fetches_input ||
+        read >= run->world->journal->count) {
         return;
     }
     uint32_t reset = 0;

@@ -3,6 +3,7 @@
 #include "sim/core/engine/flink_job.h"
 
 #include "reports/story/cause/rules/rules.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/feed_plan.h"
 #include "sim/core/link/call_site.h"
 #include "sim/core/link/later_steps.h"
@@ -89,7 +90,8 @@ static void point_at(struct analysis *analysis, uint32_t position, const char *t
 
 static bool is_whole_job(const struct analysis *analysis)
 {
-    return terms_of(analysis->run->world)->keeps_state && analysis->run->transcript_or_null != NULL;
+    return engine_descriptor_of_run(analysis->run->world)->keeps_state &&
+           analysis->run->transcript_or_null != NULL;
 }
 
 /* --- time and state ---------------------------------------------------------------------------- */

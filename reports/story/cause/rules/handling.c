@@ -6,6 +6,7 @@
 #include "reports/story/cause/rules/rules.h"
 #include "reports/story/facts/history.h"
 #include "reports/story/journal/message_text.h"
+#include "sim/core/engine/descriptor.h"
 #include "sim/core/link/failure.h"
 #include "sim/core/link/later_steps.h"
 
@@ -263,7 +264,8 @@ call_or_null(const struct analysis *analysis, enum aside_kind kind, struct aside
 
 static bool has_output(const struct analysis *analysis)
 {
-    return feed_of(analysis->run->world) != NULL && analysis->run->transcript_or_null != NULL;
+    return engine_descriptor_of_run(analysis->run->world)->fetches_input &&
+           analysis->run->transcript_or_null != NULL;
 }
 
 static bool lacks_message(const struct analysis *analysis)

@@ -2,6 +2,7 @@
  * moment. What ended it later only proves the loss. */
 #include "reports/story/cause/rules/rules.h"
 #include "reports/story/facts/worker_steps.h"
+#include "sim/core/engine/descriptor.h"
 
 #include <inttypes.h>
 
@@ -171,8 +172,8 @@ void explain_skipped_redelivery(struct analysis *analysis)
 /* A whole job commits offsets only for others to read. */
 bool release_precedes_delivery(const struct analysis *analysis)
 {
-    const bool is_commit_of_worker =
-        release_is(analysis, FEED_COMMITTED) && !terms_of(analysis->run->world)->keeps_state;
+    const bool is_commit_of_worker = release_is(analysis, FEED_COMMITTED) &&
+                                     !engine_descriptor_of_run(analysis->run->world)->keeps_state;
     return is_commit_of_worker && analysis->diagnosis.class == FINDING_LOSS &&
            analysis_holds(analysis, NEEDS(UNREAD));
 }
