@@ -93,7 +93,7 @@ static enum status print_board(const struct board *board)
          at < board->questions + board->question_count;
          at++) {
         print_question((struct report_question){
-            at->id, at->text, at->expected, at->stored, at->remedy, nullptr});
+            at->id, at->text, at->expected, at->stored, .remedy = at->remedy});
     }
     for (uint32_t i = 0; i < board->note_count; i++) {
         print_field("note", board->notes[i].text);

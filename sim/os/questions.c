@@ -33,22 +33,37 @@ static const char *copy_or_null(struct text_pool *pool, const char *text_or_null
                                                            : text_format(pool, "%s", text_or_null);
 }
 
+static bool is_same(const struct report_question *a, const struct report_question *b)
+{
+    const char *own = a->triggers != NULL ? a->triggers : "";
+    return strcmp(a->id, b->id) == 0 && strcmp(own, b->triggers != NULL ? b->triggers : "") == 0;
+}
+
 void questions_add(struct text_pool *pool,
                    struct report_question **list,
                    struct report_question question)
 {
-    const char *id = question_id(pool, question.id);
-    while (*list != NULL && strcmp((*list)->id, id) != 0) {
+    question.id = question_id(pool, question.id);
+    while (*list != NULL && !is_same(*list, &question)) {
         list = &(*list)->next;
     }
-    if (*list == NULL) {
-        *list = text_memory(pool, 1, sizeof(**list));
-        **list = (struct report_question){.id = id,
-                                          .text = text_format(pool, "%s", question.text),
-                                          .expected = copy_or_null(pool, question.expected),
-                                          .stored = copy_or_null(pool, question.stored),
-                                          .remedy = copy_or_null(pool, question.remedy)};
+    if (*list != NULL) {
+        return;
     }
+    question.text = text_format(pool, "%s", question.text);
+    const char **const optional[] = {&question.expected,
+                                     &question.stored,
+                                     &question.remedy,
+                                     &question.triggers,
+                                     &question.former_id,
+                                     &question.file,
+                                     &question.saved_run};
+    for (size_t i = 0; i < ARRAY_COUNT(optional); i++) {
+        *optional[i] = copy_or_null(pool, *optional[i]);
+    }
+    question.next = NULL;
+    *list = text_memory(pool, 1, sizeof(**list));
+    **list = question;
 }
 
 void questions_add_all(struct text_pool *pool,

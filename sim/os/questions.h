@@ -1,5 +1,5 @@
-/* What only the user can decide, because correct and wrong programs look alike in every run. An open question
- * withholds the verdict until `sinkproof accept` or a flag answers it. */
+/* What only the user can decide, because correct and wrong programs look alike in every run. The check reports an
+ * open question as a finding with status 2, until `sinkproof accept` or a flag answers it. */
 #ifndef SIM_OS_QUESTIONS_H
 #define SIM_OS_QUESTIONS_H
 
@@ -14,6 +14,22 @@ struct report_question {
     const char *expected; /* the row without faults */
     const char *stored;
     const char *remedy; /* what to do other than accept it */
+    /* An answer covers only these names, with commas between them. If a run asks without them, they follow from what
+     * happened to its record. */
+    const char *triggers;
+    const char
+        *former_id;   /* under which an earlier release asked the same; that answer still counts */
+    const char *file; /* with `line`, the place to look at. A run that asks finds one by itself. */
+    const char *
+        saved_run; /* the path of a scenario with a tape that shows it, if the asker has saved one */
+    /* These may be 0. */
+    uint32_t line;
+    uint32_t record;   /* the message that it is about, in the run that asks */
+    uint32_t position; /* of the deciding step, in the journal of that run */
+    uint32_t
+        sample; /* from 1: the trial run asks about this sample, and a later run shows its message */
+    uint64_t
+        length; /* in nanoseconds: it arises only after a longer delay, and so does its answer apply */
     struct report_question *next;
 };
 
@@ -21,7 +37,7 @@ struct report_question {
  * digest of the whole. */
 const char *question_id(struct text_pool *pool, const char *id);
 
-/* Append a copy, unless the list has that id. NULL is the empty list. */
+/* Append a copy, unless the list has that id with those triggers. NULL is the empty list. */
 void questions_add(struct text_pool *pool,
                    struct report_question **list,
                    struct report_question question);

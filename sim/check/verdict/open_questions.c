@@ -17,10 +17,10 @@ static struct report_question *all_of(struct generator *generator)
     struct report_question *all = NULL;
     for (uint32_t i = 0; board != NULL && i < board->question_count; i++) {
         const struct board_question *at = &board->questions[i];
-        questions_add(
-            texts,
-            &all,
-            (struct report_question){at->id, at->text, at->expected, at->stored, at->remedy, NULL});
+        questions_add(texts,
+                      &all,
+                      (struct report_question){
+                          at->id, at->text, at->expected, at->stored, .remedy = at->remedy});
     }
     questions_add_all(texts, &all, type == NULL ? NULL : type->questions);
     if (type != NULL && type->sql_or_null != NULL) {
