@@ -92,7 +92,7 @@ static void see_entry(void *context, const struct journal_entry *entry, uint32_t
     monitor->listener(monitor->listener_context, entry, position);
 }
 
-static const struct stored_form *form_or_null(const struct world *world, uint32_t service)
+const struct stored_form *monitor_form_or_null(const struct world *world, uint32_t service)
 {
     for (size_t i = 0; i < SERVED_COUNT; i++) {
         if (stored_forms[i]->service->model == world->services[service].type) {
@@ -102,15 +102,12 @@ static const struct stored_form *form_or_null(const struct world *world, uint32_
     return NULL;
 }
 
-/* Its form is NULL for what is not stored in a service. */
-static struct change_site
-site_of(const struct monitor *monitor, uint32_t service, uint32_t resource)
+struct change_site monitor_site_of(const struct world *world, uint32_t service, uint32_t resource)
 {
-    const struct world *world = monitor->world;
     if (resource == 0) {
         return (struct change_site){0};
     }
-    return (struct change_site){form_or_null(world, service),
+    return (struct change_site){monitor_form_or_null(world, service),
                                 world_resource_name(world, resource),
                                 world->journal->count,
                                 world_now(world)};
@@ -145,7 +142,7 @@ static struct model_content
 content_of(struct audit *audit, uint32_t service, struct bytes value, uint64_t digest)
 {
     struct monitor *monitor = monitor_of(audit);
-    const struct stored_form *form = form_or_null(monitor->world, service);
+    const struct stored_form *form = monitor_form_or_null(monitor->world, service);
     if (form == NULL) {
         return (struct model_content){.digest = digest};
     }
@@ -161,7 +158,7 @@ static void see_effect(struct audit *audit,
                        uint64_t digest)
 {
     struct monitor *monitor = monitor_of(audit);
-    const struct change_site site = site_of(monitor, service, effect->resource);
+    const struct change_site site = monitor_site_of(monitor->world, service, effect->resource);
     if (site.form != NULL) {
         see_version(monitor, observed_see_effect(monitor->run, site, effect, digest));
     }
@@ -170,7 +167,7 @@ static void see_effect(struct audit *audit,
 static void see_change(struct audit *audit, uint32_t service, const struct audit_change *change)
 {
     struct monitor *monitor = monitor_of(audit);
-    const struct change_site site = site_of(monitor, service, change->resource);
+    const struct change_site site = monitor_site_of(monitor->world, service, change->resource);
     if (site.form != NULL) {
         see_version(monitor, observed_see_change(monitor->run, site, change));
     }
@@ -200,7 +197,8 @@ static bool classify(struct audit *audit, struct journal_entry *entry)
 {
     const struct monitor *monitor = monitor_of(audit);
     const struct tracker *tracker = monitor->tracker_or_null;
-    const struct change_site site = site_of(monitor, entry->service, entry->resource);
+    const struct change_site site =
+        monitor_site_of(monitor->world, entry->service, entry->resource);
     const struct bytes output = outputs_container_of(site.resource);
     const struct stored_row *row = tracker->state.rows[entry->record];
     while (row != NULL && (row->version->form != site.form ||

@@ -13,6 +13,10 @@ struct observed_run *monitor_attach(struct world *world,
                                     const struct worker_terms *terms,
                                     const struct twins *twins_or_null);
 
+/* The form is NULL for what is not stored in a service. */
+const struct stored_form *monitor_form_or_null(const struct world *world, uint32_t service);
+struct change_site monitor_site_of(const struct world *world, uint32_t service, uint32_t resource);
+
 /* Call after the oracles' last checks. */
 struct audit_remarks monitor_remarks(const struct world *world);
 

@@ -61,6 +61,21 @@ static const char **arguments_of(struct text_pool *texts, struct options *option
     return copy;
 }
 
+/* Both builds get the new samples, or else what they store could not be compared. */
+static void enter_folder(struct text_pool *texts, const char *folder, struct base_build *build)
+{
+    struct options *base = &build->options;
+    const char **files[] = {
+        &base->schema, &base->setup, &base->subscription, &base->queue, &base->message_schema};
+    for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
+        *files[i] = *files[i] == NULL ? NULL : own_or_shared(texts, folder, *files[i]);
+    }
+    if (base->records != NULL && file_exists(base->records)) {
+        base->records = path_whole(texts, base->records);
+    }
+    build->runs_in_folder = true;
+}
+
 /* --- class paths ------------------------------------------------------------------------------- */
 
 /* What "@FILE" stands for. It stays if the file cannot be read, and then is reported as missing. */
@@ -237,6 +252,10 @@ static const char *find_file(struct text_pool *texts,
     }
     build->upgrade.upgrade_from = text_format(texts, "%s%s", old, name + size);
     arguments_of(texts, &build->options)[0] = build->upgrade.upgrade_from;
+    if (build->kind == BASE_PYTHON && build->folder_or_null != NULL) {
+        arguments_of(texts, &build->options)[0] = path_whole(texts, build->upgrade.upgrade_from);
+        enter_folder(texts, given->base, build);
+    }
     return NULL;
 }
 
@@ -268,15 +287,7 @@ find_worker(struct text_pool *texts, const struct options *given, struct base_bu
             words[i] = own_or_shared(texts, folder, words[i]);
         }
     }
-    const char **files[] = {&base->records,
-                            &base->schema,
-                            &base->setup,
-                            &base->subscription,
-                            &base->queue,
-                            &base->message_schema};
-    for (size_t i = 0; i < ARRAY_COUNT(files); i++) {
-        *files[i] = *files[i] == NULL ? NULL : own_or_shared(texts, folder, *files[i]);
-    }
+    enter_folder(texts, folder, build);
     return NULL;
 }
 
@@ -321,6 +332,7 @@ base_build_find(struct text_pool *texts, const struct options *given, struct bas
     build->kind = kind_of(given);
     build->options = build->upgrade = quiet_copy(given);
     build->folder_or_null = build->shared_or_null = NULL;
+    build->runs_in_folder = false;
     if (base_build_is_same_place(given->base, ".")) {
         return "that is the working directory itself";
     }

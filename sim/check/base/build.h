@@ -27,12 +27,19 @@ struct base_pair {
 /* Its options are as the parser leaves them. */
 struct base_build {
     enum base_kind kind;
-    struct options options;     /* of the same check on the base; a worker's are for its folder */
+    struct options options;     /* of the same check on the base; see `runs_in_folder` */
     struct options upgrade;     /* of the check that goes from the base to the new build */
     struct base_pair code;      /* class paths, folders or plugins */
     const char *shared_or_null; /* what may be the user's code, and is the same for both */
     const char *folder_or_null; /* the earlier working directory */
+    bool runs_in_folder;        /* so that it opens its own files there */
 };
+
+/* Whether only the files that its runs open tell what its code is. */
+static inline bool base_build_is_told_by_runs(const struct base_build *build)
+{
+    return build->kind == BASE_PYTHON || build->kind == BASE_WORKER;
+}
 
 /* Returns NULL, or what is wrong. */
 const char *

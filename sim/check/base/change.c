@@ -76,7 +76,7 @@ const char *change_words(struct text_pool *texts, const struct change *change)
 {
     const size_t methods = json_array_size(change->methods);
     const size_t count = methods + json_array_size(change->others);
-    const char *words = "";
+    const char *words = count == 0 ? "none in the files that it was seen to open" : "";
     for (size_t i = 0; i < count && i < NAMES_SHOWN; i++) {
         json_t *method = json_array_get(change->methods, i);
         words = text_format(texts,

@@ -1,13 +1,13 @@
 /* What differs between two builds, as far as one check can reach it.
  *
- * The hosts compare code (changes/Comparison.java and host/changes.py). Each prints a JSON object with `others`,
+ * The hosts compare code (changes/Comparison.java and host/changes.py; see also lines.h). Each prints a JSON object with `others`,
  * the changed dependencies and other files, optionally their `digest` and the names of the `classes` whose references
  * were followed, and `methods`, of which each has:
  *
  *   file, lines     its source file, and the changed lines; none for a change of the file as a whole
  *   name, first, last, digest   of the method, if it has lines
  *   conditions      optional: those of the lines that count as run only when each of their branches has
- *   words           a check can reach it only if its target has one of these
+ *   words           of a class: a check can reach it only if its target has one of these
  *   is_measured     its lines are counted whenever it is loaded
  *   around          optional: the files of which one must run before it can */
 #ifndef SIM_CHECK_BASE_CHANGE_H

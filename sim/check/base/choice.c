@@ -108,10 +108,8 @@ static const char *misuse(struct text_pool *texts, const struct options *options
 static enum status run_chosen(struct text_pool *texts, struct options *options)
 {
     const struct change *change = &options->ledger_or_null->change;
-    if (change_is_empty(change)) {
-        const char *target = options->arguments[options->ledger_or_null->build.kind == BASE_WORKER
-                                                    ? options->argument_count - 1
-                                                    : 0];
+    if (change_is_empty(change) && !listing_is_in_doubt(options->ledger_or_null)) {
+        const char *target = options->arguments[0];
         return choice_report_idle(
             options,
             text_format(texts,
@@ -136,20 +134,17 @@ static enum status run_chosen(struct text_pool *texts, struct options *options)
     return status;
 }
 
-static const char *compare(struct text_pool *texts, const struct options *options)
+/* JVMs outlive their checks, and do not open a file again. So their lists are kept. */
+static const char *watch_files(struct change_ledger *ledger)
 {
-    struct change_ledger *ledger = options->ledger_or_null;
-    const char *problem =
-        listing_compare(texts, options, &ledger->build, ledger->answers, &ledger->change);
-    if (problem == NULL && json_array_size(ledger->change.methods) > 0 &&
-        ledger->build.kind != BASE_JOB) {
-        struct change *removals = &ledger->removals_or_null->change;
-        struct base_build back = ledger->build;
-        back.code = (struct base_pair){ledger->build.code.new, ledger->build.code.old};
-        problem = listing_compare(texts, options, &back, ledger->answers, removals);
-        change_keep_removals(removals, &ledger->change);
+    if (!opened_init(&ledger->opened)) {
+        return "there is no System V shared memory for the list of opened files";
     }
-    return problem;
+    if (base_build_is_told_by_runs(&ledger->build)) {
+        opened_forget(&ledger->opened);
+    }
+    opened_announce(&ledger->opened, OPENED_BY_NEW);
+    return NULL;
 }
 
 enum status choice_run(struct options *options, options_adjuster *adjust)
@@ -164,16 +159,18 @@ enum status choice_run(struct options *options, options_adjuster *adjust)
     options->spares_or_null = spares != NULL ? spares : options->spares_or_null;
     struct change_ledger *ledger = options->ledger_or_null;
     ledger->adjust = adjust;
+    ledger->texts = &texts;
+    ledger->given = *options;
     ledger->has_more_tables = false;
     const char *problem = misuse(&texts, options);
     problem = problem != NULL ? problem : base_build_find(&texts, options, &ledger->build);
-    problem = problem != NULL ? problem : compare(&texts, options);
+    problem = problem != NULL ? problem : watch_files(ledger);
+    problem = problem != NULL ? problem : listing_compare(ledger, &(struct code){0});
     enum status status = problem == NULL ? STATUS_OK : STATUS_USAGE;
     if (problem != NULL) {
         complain("check: --base \"%s\": %s", options->base, problem);
     } else if (is_alone || ledger->is_planning) {
-        change_ledger_plan(ledger, options->check_name_or_null);
-        change_ledger_plan(ledger->removals_or_null, options->check_name_or_null);
+        change_ledger_plan(ledger, options->check_name_or_null, listing_is_in_doubt(ledger));
     }
     if (status == STATUS_OK && !ledger->is_planning) {
         status = run_chosen(&texts, options);

@@ -2,14 +2,21 @@
 
 #include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/contracts/type.h"
+#include "sim/check/base/listing.h"
 #include "sim/check/base/pilot.h"
+#include "sim/check/base/reactions.h"
+#include "sim/check/base/rows.h"
 #include "sim/check/stages/stage.h"
 #include "sim/check/subject.h"
+#include "sim/os/interrupt.h"
 #include "sim/sweep/line_coverage.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
+
+/* Node counts lines only by a debugger, which other checks do without. See sim/guest/node/worker.cjs. */
+#define NODE_LINES_VARIABLE "SINKPROOF_LINES_ALWAYS"
 
 #define SEEDS_TO_SEE_CODE 4u
 #define NEIGHBOURS        200u
@@ -34,6 +41,10 @@ void comparison_open(struct comparison *comparison, const struct options *option
 {
     *comparison = (struct comparison){.ledger = options->ledger_or_null};
     comparison->peer_or_null = &comparison->peer;
+    comparison->ledger->cells = &comparison->cells;
+    if (comparison->ledger->build.kind == BASE_WORKER) {
+        (void)setenv(NODE_LINES_VARIABLE, "1", 1); /* NOLINT(concurrency-mt-unsafe): one thread */
+    }
     peer_start(&comparison->peer, options);
     if (!may_be_elsewhere(comparison->ledger)) {
         peer_ask_build(&comparison->peer,
@@ -44,6 +55,9 @@ void comparison_open(struct comparison *comparison, const struct options *option
 void comparison_close(struct comparison *comparison)
 {
     peer_stop(&comparison->peer);
+    (void)unsetenv(NODE_LINES_VARIABLE); /* NOLINT(concurrency-mt-unsafe): one thread */
+    buffer_fini(&comparison->cells.setbacks);
+    comparison->ledger->cells = NULL;
     if (comparison->upgrade_or_null != NULL) {
         check_subject_close(comparison->upgrade_or_null);
     }
@@ -124,7 +138,7 @@ static void follow_guard(struct generator *generator, json_t *base)
 }
 
 /* A run that does not pass needs the whole check, which explains it. So does one with an accepted finding, if changed
- * code has run, because a new bug may have that id. */
+ * code has run, because a new bug may have that id, and one that has opened a changed file. */
 static enum change_part part_after(struct comparison *comparison,
                                    struct generator *generator,
                                    uint32_t seeds,
@@ -133,8 +147,10 @@ static enum change_part part_after(struct comparison *comparison,
     struct session *session = generator->session;
     pilot_continue(generator, comparison->accepted, seeds, digests);
     const struct code code = line_coverage_since_reset(session->hosted_or_null, &session->texts);
+    listing_update(comparison->ledger, &code);
     const enum change_part part = change_ledger_take_part(comparison->ledger, &code);
-    bool passes = seeds > 0 && json_array_size(digests) >= seeds;
+    bool passes = seeds > 0 && json_array_size(digests) >= seeds &&
+                  json_array_size(comparison->ledger->change.others) == 0;
     for (size_t i = 0; i < json_array_size(digests); i++) {
         const char mark = json_string_value(json_array_get(digests, i))[0];
         passes &= mark == PILOT_PASSED || (mark == PILOT_ACCEPTED &&
@@ -169,11 +185,13 @@ why_ends(struct comparison *comparison, struct generator *generator, json_t *dig
                              seeds);
 }
 
-static void
-add_code_of_base(struct comparison *comparison, struct text_pool *texts, json_t *reply_or_null)
+void comparison_see_code(struct comparison *comparison, const struct code *code)
 {
-    const struct code code = code_read(texts, reply_or_null);
-    change_ledger_add_code(comparison->ledger->removals_or_null, &code);
+    struct change_ledger *ledger = comparison->ledger;
+    listing_update(ledger, code);
+    change_ledger_add_code(ledger, &comparison->first_code);
+    change_ledger_add_code(ledger, code);
+    change_ledger_add_code(ledger->removals_or_null, &comparison->base_code);
 }
 
 /* A harmless change also moves a bug to other runs. So the count must grow by more than two standard deviations
@@ -216,27 +234,71 @@ static void ask_about_accepted(const struct comparison *comparison,
     }
 }
 
-void comparison_search_base(struct comparison *comparison,
-                            struct generator *generator,
-                            const struct code *code,
-                            const struct report_run *run)
+static void search_base(struct check *check, const struct code *code, const struct report_run *run)
 {
-    struct session *session = generator->session;
-    if (comparison->differing.count == 0 && !change_is_entered(&comparison->ledger->change, code)) {
-        return;
-    }
+    struct comparison *comparison = check->comparison_or_null;
+    struct session *session = check->generator->session;
+    const struct change_ledger *removals = comparison->ledger->removals_or_null;
     bool may_hide = false;
     for (size_t i = 0; i < run->accepted_count; i++) {
         may_hide |= has_grown(run->accepted[i].runs, 0);
     }
-    if (may_hide || change_ledger_lacks_line(comparison->ledger->removals_or_null)) {
-        const struct peer_search same = {
-            session->options->accept, comparison->differing, comparison->chosen};
-        peer_ask_search(&comparison->peer, may_hide ? &same : NULL);
+    const struct peer_search search = {
+        .wanted = base_cells_wanted(&comparison->cells),
+        .removals = removals->change.methods,
+        .needs_removed_lines = change_ledger_lacks_line(removals),
+        .accept_or_null = may_hide ? session->options->accept : NULL,
+        .favoured = comparison->differing,
+        .chosen = comparison->chosen,
+    };
+    if (may_hide || search.needs_removed_lines || json_object_size(search.wanted) > 0) {
+        peer_ask_search(&comparison->peer, &search);
         json_t *reply = peer_reply(&comparison->peer);
-        add_code_of_base(comparison, &session->texts, reply);
-        ask_about_accepted(comparison, generator, run, reply);
+        if (reply != NULL) {
+            comparison->base_code = code_read(&session->texts, reply);
+            comparison_see_code(comparison, code);
+        }
+        if (may_hide) {
+            ask_about_accepted(comparison, check->generator, run, reply);
+        }
+        base_reactions_compare(check, json_object_get(reply, "reactions"));
         json_decref(reply);
+    }
+    json_decref(search.wanted);
+}
+
+/* The base has run, so this is not a check that it is too old for. */
+static void ask_about_lost_base(struct comparison *comparison, struct generator *generator)
+{
+    struct text_pool *texts = &generator->session->texts;
+    questions_add(
+        texts,
+        &generator->questions,
+        (struct report_question){
+            .id = change_question_id(
+                texts, "base-not-compared/run", comparison->ledger->change.digest),
+            .text = text_format(texts,
+                                "The base failed before its behavior was compared: %s. Is it safe "
+                                "to do without that comparison?",
+                                peer_problem(&comparison->peer, texts))});
+}
+
+void comparison_compare_behaviour(struct check *check,
+                                  const struct code *code,
+                                  const struct report_run *run)
+{
+    struct comparison *comparison = check->comparison_or_null;
+    const struct change_ledger *ledger = comparison->ledger;
+    /* Only of a class path is it known that the base would make the same runs. */
+    if (!base_build_is_told_by_runs(&ledger->build) && comparison->differing.count == 0 &&
+        !change_is_entered(&ledger->change, code)) {
+        return;
+    }
+    search_base(check, code, run);
+    comparison->lacks_rows = engine_descriptor_of(check->generator->settings.sink)->is_hosted &&
+                             !base_rows_compare(check);
+    if (comparison->peer.is_gone && !interrupt_is_pending()) {
+        ask_about_lost_base(comparison, check->generator);
     }
 }
 
@@ -249,7 +311,6 @@ static void compare(struct comparison *comparison, struct generator *generator, 
     if (session->hosted_or_null != NULL) {
         comparison->first_code =
             line_coverage_since_reset(session->hosted_or_null, &session->texts);
-        change_ledger_add_code(comparison->ledger, &comparison->first_code);
     }
     json_t *base = peer_reply(&comparison->peer);
     if (base == NULL) {
@@ -260,7 +321,8 @@ static void compare(struct comparison *comparison, struct generator *generator, 
     comparison->is_base_stateless = json_is_true(json_object_get(base, "is_stateless"));
     generator->are_rows_valid = json_is_true(json_object_get(base, "takes_rows"));
     follow_guard(generator, base);
-    add_code_of_base(comparison, &session->texts, base);
+    comparison->base_code = code_read(&session->texts, base);
+    comparison_see_code(comparison, &comparison->first_code);
     json_decref(base);
 }
 

@@ -2,12 +2,18 @@
  *
  *   build.c       from the flag to the options that start the base
  *   listing.c     compares the two builds
- *   folders.c     lists and compares their files
+ *   opened.c      the files that their runs have opened
+ *   folders.c     lists and compares files
+ *   lines.c       compares sources in JavaScript and Go
  *   change.c      the changed methods, and which of their lines a run has reached
  *   ledger.c      what all checks of a command know, and the questions about lines that never ran
  *   pilot.c       the seeds that both builds run
  *   peer.c        the base's process
  *   comparison.c  steers the search by the seeds that differ
+ *   cells.c       which cells of the checklist each build runs first
+ *   reactions.c   asks about cells with a worse reaction than the base's
+ *   rows.c        asks about what is stored without faults, with stored.c and row_differences.c
+ *   ask.c         the questions of these two
  *   parting.c     where the run of a finding leaves that of the base
  *   conclusion.c  restores the base's state, and completes the result
  *   choice.c      chooses the checks, and reports those that the change has no effect on
@@ -16,8 +22,9 @@
 #ifndef SIM_CHECK_BASE_COMPARISON_H
 #define SIM_CHECK_BASE_COMPARISON_H
 
+#include "sim/check/base/cells.h"
 #include "sim/check/base/peer.h"
-#include "sim/check/generator/generator.h"
+#include "sim/check/check.h"
 #include "sim/sweep/sweep.h"
 
 struct comparison {
@@ -28,7 +35,10 @@ struct comparison {
     bool is_base_stateless;
     uint32_t compared; /* seeds */
     struct seed_list differing;
-    struct code first_code;                /* what had run before the search */
+    struct code first_code; /* what had run before the search */
+    struct code base_code;  /* what the base has run */
+    struct base_cells cells;
+    bool lacks_rows;                       /* no input was the same for both builds */
     struct seed_list chosen;               /* in place of the default budget, unless it is empty */
     const char *problem_or_null;           /* why the base cannot be run */
     struct check_subject *upgrade_or_null; /* its texts are in the result */
@@ -46,11 +56,14 @@ void comparison_run(struct comparison *comparison,
                     struct generator *generator,
                     const struct accepted *accepted);
 
-/* After a search without a finding, which says nothing of removed lines that it does not reach in the base either,
- * nor of a new bug that has the id of an accepted one. Adds a question for the latter. `code` is what the search ran. */
-void comparison_search_base(struct comparison *comparison,
-                            struct generator *generator,
-                            const struct code *code,
-                            const struct report_run *run);
+/* Take in the lines that the new build has run, and the files that either build has opened. */
+void comparison_see_code(struct comparison *comparison, const struct code *code);
+
+/* After a search without a finding: ask about what the base does otherwise. That is a stored row, a reaction, or an
+ * accepted finding that it has less often. The base also looks for the lines that the change removes.
+ * `code` is what the search ran. */
+void comparison_compare_behaviour(struct check *check,
+                                  const struct code *code,
+                                  const struct report_run *run);
 
 #endif

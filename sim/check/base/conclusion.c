@@ -197,6 +197,11 @@ add_limits(struct text_pool *texts, const struct comparison *comparison, struct 
     if (uncompared != NULL) {
         add_limit(texts, scope, uncompared);
     }
+    if (comparison->lacks_rows) {
+        add_limit(texts,
+                  scope,
+                  "whether it stores what the base does, since they have no input in common");
+    }
     if (comparison->problem_or_null != NULL) {
         add_limit(texts,
                   scope,
@@ -219,12 +224,14 @@ void conclusion_add(struct check *check, struct report_scope *scope, struct repo
     if (session->hosted_or_null != NULL && !interrupt_is_pending()) {
         hosted_ensure_started(session->hosted_or_null);
         code = line_coverage_of_sweep(session->hosted_or_null, &session->texts, NULL);
-        change_ledger_add_code(ledger, &code);
+        comparison_see_code(check->comparison_or_null, &code);
     }
-    if (run->verdict == REPORT_HOLDS && run->violation_count == 0 &&
+    if (run->verdict != REPORT_FAILS && run->violation_count == 0 &&
         comparison->problem_or_null == NULL && !interrupt_is_pending()) {
-        comparison_search_base(check->comparison_or_null, generator, &code, run);
-        restore_state(check, scope, run);
+        comparison_compare_behaviour(check, &code, run);
+        if (run->verdict == REPORT_HOLDS) {
+            restore_state(check, scope, run);
+        }
     }
     ledger->has_failed |= run->verdict == REPORT_FAILS;
     questions_add_all(

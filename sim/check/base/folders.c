@@ -1,32 +1,24 @@
 #define _DEFAULT_SOURCE /* NOLINT(bugprone-reserved-identifier,readability-identifier-naming): fts */
 #include "sim/check/base/folders.h"
 
-#include "sim/os/files.h"
 #include "sim/os/out_folder.h"
 #include "sim/os/words.h"
 
 #include <fnmatch.h>
 #include <fts.h>
-#include <limits.h>
-#include <stdlib.h>
 #include <string.h>
 
 enum {
     BLOCK_SIZE = 4096
 };
 
-/* These are prose, results, the state of tools, and installed libraries, for which their lock file stands. Other
- * Markdown may be a template or a prompt. */
-#define LEFT_OUT                                                                                   \
-    "README* CHANGELOG* LICENSE* NOTICE* *.accepted.txt .git .hg .svn .*_cache .tox .nox .idea "   \
-    ".vscode .coverage .DS_Store __pycache__ node_modules *.egg-info " OUT_FOLDER_DEFAULT
+#define LEFT_OUT ".git *.accepted.txt " OUT_FOLDER_DEFAULT
 
 /* A walk through the regular files below a folder. It follows symbolic links, except into a loop. */
 struct walk {
     FTS *entries_or_null;
     size_t root_size;
     const struct options *given;
-    const char *skipped[2]; /* further folders that are left out, or NULL */
 };
 
 bool folders_have_same_file(struct base_pair paths)
@@ -55,15 +47,9 @@ static bool is_left_out(const struct walk *walk, const FTSENT *entry)
 {
     struct text_pool texts = {};
     const struct options *given = walk->given;
-    const char *const own[] = {given->base,
-                               given->out,
-                               given->json,
-                               given->junit,
-                               given->sarif,
-                               given->summary,
-                               walk->skipped[0],
-                               walk->skipped[1]};
-    bool is = file_exists(text_format(&texts, "%s/pyvenv.cfg", entry->fts_path));
+    const char *const own[] = {
+        given->base, given->out, given->json, given->junit, given->sarif, given->summary};
+    bool is = false;
     for (struct bytes rest = BYTES_LITERAL(LEFT_OUT); rest.size > 0;) {
         is |= fnmatch(text_copy(&texts, words_split(&rest, ' ')), entry->fts_name, 0) == 0;
     }
@@ -126,50 +112,4 @@ json_t *folders_list(struct text_pool *texts, const struct options *given, struc
         walk_end(&walk);
     }
     return files;
-}
-
-/* Returns "..", "../.." and so on; or NULL if the two folders have different names. */
-static const char *way_to_checkout(struct text_pool *texts, const char *base_folder)
-{
-    char old[PATH_MAX];
-    char new[PATH_MAX];
-    const char *way = nullptr;
-    if (realpath(base_folder, old) == nullptr || realpath(".", new) == nullptr) {
-        return nullptr;
-    }
-    /* The root of the file system is no checkout. */
-    for (char *a = strrchr(old, '/'), *b = strrchr(new, '/');
-         a != old && b != new &&strcmp(a, b) == 0;
-         a = strrchr(old, '/'), b = strrchr(new, '/')) {
-        *a = '\0';
-        *b = '\0';
-        way = way == nullptr ? ".." : text_format(texts, "../%s", way);
-    }
-    return way;
-}
-
-const char *folders_find_change_around(struct text_pool *texts,
-                                       const struct options *given,
-                                       const char *base_folder)
-{
-    /* The top of a repository has nothing around it that belongs to the program. */
-    const char *way = file_exists(".git") ? nullptr : way_to_checkout(texts, base_folder);
-    if (way == nullptr) {
-        return nullptr;
-    }
-    const struct base_pair checkouts = {text_format(texts, "%s/%s", base_folder, way), way};
-    const char *const roots[] = {checkouts.new, checkouts.old};
-    const char *changed = nullptr;
-    for (size_t i = 0; i < ARRAY_COUNT(roots); i++) {
-        /* One checkout may lie inside the other. */
-        struct walk walk = {.given = given, .skipped = {".", roots[1 - i]}};
-        walk_start(&walk, texts, roots[i]);
-        const char *file = nullptr;
-        while (changed == nullptr && (file = walk_next(&walk)) != nullptr) {
-            const struct base_pair paths = folders_pair(texts, checkouts, file);
-            changed = folders_have_same_file(paths) ? nullptr : paths.new;
-        }
-        walk_end(&walk);
-    }
-    return changed;
 }

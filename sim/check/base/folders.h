@@ -1,4 +1,4 @@
-/* Lists and compares the files of two builds. Any file may be one that the program reads, hidden or not. */
+/* Lists and compares the files of two builds. */
 #ifndef SIM_CHECK_BASE_FOLDERS_H
 #define SIM_CHECK_BASE_FOLDERS_H
 
@@ -6,7 +6,8 @@
 
 #include <jansson.h>
 
-/* The relative paths of the files that either folder has, as the keys of an object that the caller owns. */
+/* The relative paths of the files that either folder has, as the keys of an object that the caller owns. It leaves
+ * out only git's and sinkproof's own. */
 json_t *
 folders_list(struct text_pool *texts, const struct options *given, struct base_pair folders);
 
@@ -15,13 +16,5 @@ struct base_pair folders_pair(struct text_pool *texts, struct base_pair folders,
 
 /* Whether both files exist and have the same bytes. */
 bool folders_have_same_file(struct base_pair paths);
-
-/* The path of a file outside the working directory that differs in the base's checkout, or NULL.
- *
- * The checkouts begin where the two paths stop having the same names: for new/shop/service and old/shop/service,
- * they are new and old. */
-const char *folders_find_change_around(struct text_pool *texts,
-                                       const struct options *given,
-                                       const char *base_folder);
 
 #endif

@@ -28,6 +28,7 @@ static void close_books(struct change_ledger *ledger)
 void change_ledger_init(struct change_ledger *ledger)
 {
     open_books(ledger);
+    ledger->last_told_by_runs = "";
     ledger->removals_or_null = memory_take(sizeof *ledger->removals_or_null);
     open_books(ledger->removals_or_null);
 }
@@ -36,6 +37,7 @@ void change_ledger_fini(struct change_ledger *ledger)
 {
     close_books(ledger->removals_or_null);
     free(ledger->removals_or_null);
+    opened_fini(&ledger->opened);
     close_books(ledger);
 }
 
@@ -49,9 +51,8 @@ static json_t *method_at(const struct change_ledger *ledger, size_t index)
     return json_array_get(ledger->change.methods, index);
 }
 
-void change_ledger_plan(struct change_ledger *ledger, const char *name_or_null)
+static void add_methods(struct change_ledger *ledger, const char *check)
 {
-    ledger->reaching_count += change_is_empty(&ledger->change) ? 0 : 1;
     for (size_t i = 0; i < method_count(ledger); i++) {
         json_t *method = method_at(ledger, i);
         const char *file = change_text(method, "file");
@@ -60,11 +61,27 @@ void change_ledger_plan(struct change_ledger *ledger, const char *name_or_null)
             asker = json_pack("{s:{}}", "methods");
             (void)json_object_set_new(ledger->askers, file, asker);
         }
-        (void)json_object_set_new(
-            asker, "check", json_string(name_or_null == NULL ? "" : name_or_null));
+        (void)json_object_set_new(asker, "check", json_string(check));
         char *key = json_dumps(json_object_get(method, "lines"), JSON_COMPACT);
         (void)json_object_set(json_object_get(asker, "methods"), key, method);
         free(key);
+    }
+}
+
+void change_ledger_add_methods(struct change_ledger *ledger, const char *asker)
+{
+    add_methods(ledger, asker);
+    add_methods(ledger->removals_or_null, asker);
+}
+
+void change_ledger_plan(struct change_ledger *ledger, const char *name_or_null, bool is_in_doubt)
+{
+    const char *name = name_or_null == NULL ? "" : name_or_null;
+    if (base_build_is_told_by_runs(&ledger->build)) {
+        ledger->last_told_by_runs = name;
+    } else {
+        ledger->reaching_count += is_in_doubt || !change_is_empty(&ledger->change) ? 1 : 0;
+        change_ledger_add_methods(ledger, name);
     }
 }
 

@@ -9,21 +9,30 @@
 
 #include "sim/check/base/build.h"
 #include "sim/check/base/change.h"
+#include "sim/check/base/opened.h"
 
 /* Completes the parser's options, as for any check. Returns NULL, or what is wrong. */
 typedef const char *options_adjuster(struct text_pool *texts, struct options *options);
+
+struct base_cells;
 
 struct change_ledger {
     bool is_planning; /* checks only enter what they reach */
     bool has_failed;  /* a check has a finding, and may have ended early */
     uint32_t reaching_count;
-    json_t *answers; /* see listing.h */
+    json_t *answers; /* of the hosts that compare code, for further checks */
     json_t *askers; /* by file: the last `check` that reaches it, and the `methods` that any does */
     json_t *lines;  /* by "FILE:LINE", for those that a host has listed: whether it has run */
     json_t *
         searched; /* by file: the lines of it that have run, as keys, once a check has had its budget for it */
     struct change_ledger *removals_or_null; /* NULL in that second ledger */
+    struct opened_files opened;
+    /* The changed files of a Python sink or worker are not known in advance, so the last such check asks about all. */
+    const char *last_told_by_runs;
     /* of the check in progress */
+    struct text_pool *texts;
+    struct options given; /* as the parser leaves them */
+    struct base_cells *cells;
     struct base_build build;
     struct change change;
     options_adjuster *adjust;
@@ -35,7 +44,9 @@ void change_ledger_init(struct change_ledger *ledger);
 void change_ledger_fini(struct change_ledger *ledger);
 
 /* The functions below are about the check in progress. Its name is NULL outside a project. */
-void change_ledger_plan(struct change_ledger *ledger, const char *name_or_null);
+void change_ledger_plan(struct change_ledger *ledger, const char *name_or_null, bool is_in_doubt);
+/* Enter its changed methods in both ledgers, and the check that asks about their lines. */
+void change_ledger_add_methods(struct change_ledger *ledger, const char *asker);
 void change_ledger_add_code(struct change_ledger *ledger, const struct code *code);
 
 /* What the first runs of a check show of its part in the change. */

@@ -3,7 +3,9 @@
 #include "scenarios/read/project/config.h"
 #include "scenarios/read/text_file.h"
 #include "sim/check/base/folders.h"
+#include "sim/check/base/lines.h"
 #include "sim/hosted/engines/sql.h"
+#include "sim/os/buffer.h"
 #include "sim/os/files.h"
 #include "sim/os/process.h"
 #include "sim/os/words.h"
@@ -12,79 +14,37 @@
 #include "sim/sweep/inputs.h"
 #include "sinks/base/digest.h"
 
-#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 
+/* One direction of the comparison. */
 struct listing {
     struct text_pool *texts;
     const struct options *given;
     const struct base_build *build;
     json_t *answers;
     struct change *change;
+    struct base_pair code;
+    struct base_pair folders;   /* in which the files lie; NULL for a short form of --base */
     const char *target_or_null; /* all text that may name the check's code; NULL: any may run */
 };
 
-/* --- files ------------------------------------------------------------------------------------- */
+static bool has_ending(const char *file, const char *endings)
+{
+    return strrchr(file, '.') != NULL && words_contain(endings, bytes_of_text(strrchr(file, '.')));
+}
+
+/* The comparison of two class paths covers these. */
+static bool is_of_class_path(const char *file)
+{
+    return has_ending(file, ".jar .class .java");
+}
 
 static void add_other(const struct listing *listing, const char *name, const char *path)
 {
     listing->change->digest = digest_fold(listing->change->digest, inputs_file_digest(path));
     (void)json_array_append_new(listing->change->others,
                                 json_string(words_printable(listing->texts, bytes_of_text(name))));
-}
-
-/* A file or folder that a flag names. */
-static void compare_input(const struct listing *listing, const char *path_or_null)
-{
-    if (path_or_null == NULL || !file_exists(path_or_null)) {
-        return;
-    }
-    struct text_pool *texts = listing->texts;
-    const struct base_pair paths = {
-        base_build_path(texts, listing->build->folder_or_null, path_or_null), path_or_null};
-    bool is_same = folder_is_readable(paths.new) || folders_have_same_file(paths);
-    json_t *files = folders_list(texts, listing->given, paths);
-    for (void *at = json_object_iter(files); at != NULL; at = json_object_iter_next(files, at)) {
-        is_same &= folders_have_same_file(folders_pair(texts, paths, json_object_iter_key(at)));
-    }
-    json_decref(files);
-    if (!is_same) {
-        add_other(listing, path_or_null, path_or_null);
-    }
-}
-
-static void compare_inputs(const struct listing *listing)
-{
-    const struct options *given = listing->given;
-    const char *target = given->arguments[0];
-    const bool is_code = listing->build->kind == BASE_PLUGIN || fnmatch("*.jar", target, 0) == 0;
-    if (listing->build->folder_or_null == NULL) {
-        if (!is_code && file_exists(target)) {
-            listing->change->uncompared_or_null = text_format(
-                listing->texts, "changes to %s itself; a folder as --base compares it too", target);
-        }
-        return;
-    }
-    if (listing->build->shared_or_null != NULL) {
-        listing->change->uncompared_or_null =
-            text_format(listing->texts,
-                        "changes to %s, which lies outside the working directory",
-                        listing->build->shared_or_null);
-    }
-    const char *const inputs[] = {given->check_name_or_null == NULL ? NULL : PROJECT_CONFIG_DEFAULT,
-                                  given->records,
-                                  given->schema,
-                                  given->setup,
-                                  given->variables,
-                                  given->flink_config,
-                                  given->worker_config};
-    for (size_t i = 0; i < ARRAY_COUNT(inputs); i++) {
-        compare_input(listing, inputs[i]);
-    }
-    for (size_t i = is_code ? 1 : 0; i < given->argument_count; i++) {
-        compare_input(listing, given->arguments[i]);
-    }
 }
 
 /* --- code -------------------------------------------------------------------------------------- */
@@ -168,76 +128,28 @@ static const char *compare_modules(const struct listing *listing, json_t *files)
         "-m",
         "sinkproof.host.changes",
         NULL};
-    json_t *question = json_pack("{s:s,s:s,s:o,s:s}",
-                                 "old",
-                                 listing->build->code.old,
-                                 "new",
-                                 listing->build->code.new,
-                                 "files",
-                                 files,
-                                 "command",
-                                 listing->target_or_null);
-    char *text = json_dumps(question, 0);
+    const struct base_pair folders = listing->folders;
+    json_t *question =
+        json_pack("{s:s,s:s,s:o}", "old", folders.old, "new", folders.new, "files", files);
+    char *dump = json_dumps(question, 0);
+    const char *text = text_format(texts, "%s", dump == NULL ? "" : dump);
     json_decref(question);
+    free(dump);
     struct bytes output = {0};
-    json_t *answer = text != NULL && process_filter(words, bytes_of_text(text), texts, &output) == 0
-                         ? json_loadb((const char *)output.data, output.size, 0, NULL)
-                         : NULL;
-    free(text);
-    const char *problem =
-        answer == NULL ? "Python could not compare the modules" : take_answer(listing, answer);
-    json_decref(answer);
-    return problem;
-}
-
-/* A program can read any file of its checkout, such as a monorepo's ../common. */
-static void compare_surroundings(const struct listing *listing)
-{
-    const char *folder = listing->build->folder_or_null;
-    const char *file =
-        folder == NULL ? NULL : folders_find_change_around(listing->texts, listing->given, folder);
-    if (file != NULL) {
-        add_other(listing, file, file);
+    if (json_object_get(listing->answers, text) == NULL &&
+        process_filter(words, bytes_of_text(text), texts, &output) == 0) {
+        (void)json_object_set_new(
+            listing->answers, text, json_loadb((const char *)output.data, output.size, 0, NULL));
     }
+    json_t *answer = json_object_get(listing->answers, text);
+    return answer == NULL ? "Python could not compare the modules" : take_answer(listing, answer);
 }
 
-static const char *compare_folders(const struct listing *listing)
-{
-    struct text_pool *texts = listing->texts;
-    json_t *files = folders_list(texts, listing->given, listing->build->code);
-    json_t *modules = json_array();
-    bool has_changed_module = false;
-    struct base_pair classes = {"", ""};
-    for (void *at = json_object_iter(files); at != NULL; at = json_object_iter_next(files, at)) {
-        const char *file = json_object_iter_key(at);
-        const struct base_pair paths = folders_pair(texts, listing->build->code, file);
-        const bool is_jar = fnmatch("*.jar", file, 0) == 0;
-        const bool differs = !folders_have_same_file(paths);
-        if (fnmatch("*.py", file, 0) == 0 &&
-            json_array_append_new(modules, json_string(file)) == 0) {
-            has_changed_module |= differs;
-        } else if (differs && (is_jar || fnmatch("*.class", file, 0) == 0)) {
-            classes = (struct base_pair){text_format(texts, "%s:%s", classes.old, paths.old),
-                                         text_format(texts, "%s:%s", classes.new, paths.new)};
-        } else if (differs) {
-            add_other(listing, file, paths.new);
-        }
-    }
-    json_decref(files);
-    compare_surroundings(listing);
-    const char *problem =
-        has_changed_module ? compare_modules(listing, json_incref(modules)) : NULL;
-    json_decref(modules);
-    return problem != NULL ? problem : compare_classes(listing, "program", classes);
-}
-
-/* The words that start the program, and unless it is in Python also the files that they name. */
+/* The words that name a JVM sink or job, and the files that they name. */
 static const char *target_of(const struct listing *listing)
 {
     struct text_pool *texts = listing->texts;
     const struct options *given = listing->given;
-    const bool has_files =
-        listing->build->kind != BASE_PYTHON && listing->build->kind != BASE_WORKER;
     const char *text = text_format(texts,
                                    "%s %s",
                                    given->decode == NULL ? "" : given->decode,
@@ -249,9 +161,8 @@ static const char *target_of(const struct listing *listing)
             continue;
         }
         /* A variable, or a file in a folder, may name any class. */
-        if (has_files && file_exists(word) &&
-            (file_read_text(texts, word, &content) != ERR_OK ||
-             strstr(text_copy(texts, content), "${") != NULL)) {
+        if (file_exists(word) && (file_read_text(texts, word, &content) != ERR_OK ||
+                                  strstr(text_copy(texts, content), "${") != NULL)) {
             return NULL;
         }
         text = text_format(texts, "%s %s %s", text, word, text_copy(texts, content));
@@ -262,31 +173,267 @@ static const char *target_of(const struct listing *listing)
 /* A jar's main class is known only to its manifest. */
 static const char *kind_of_job(const struct options *given)
 {
-    return fnmatch("*.jar", given->arguments[0], 0) == 0 ? "program" : "job";
+    return has_ending(given->arguments[0], ".jar") ? "program" : "job";
 }
 
-const char *listing_compare(struct text_pool *texts,
-                            const struct options *given,
-                            const struct base_build *build,
-                            json_t *answers,
-                            struct change *change)
+static const char *compare_code(struct listing listing)
 {
-    *change = (struct change){.methods = json_array(), .others = json_array()};
-    struct listing listing = {texts, given, build, answers, change, NULL};
-    listing.target_or_null = target_of(&listing);
-    if (build->kind == BASE_PYTHON || build->kind == BASE_WORKER) {
-        return compare_folders(&listing);
-    }
-    compare_inputs(&listing);
-    if (build->kind != BASE_PLUGIN) {
+    switch (listing.build->kind) {
+    case BASE_PYTHON:
+    case BASE_WORKER:
+        return NULL;
+    case BASE_PLUGIN:
+        if (!folders_have_same_file(listing.code)) {
+            add_other(&listing, listing.code.new, listing.code.new);
+        }
+        return NULL;
+    case BASE_FLINK:
+    case BASE_CONNECT:
+    case BASE_JOB:
+        listing.target_or_null = target_of(&listing);
         return compare_classes(&listing,
-                               build->kind == BASE_JOB       ? kind_of_job(given)
-                               : build->kind == BASE_CONNECT ? "connect"
-                                                             : "flink",
-                               build->code);
+                               listing.build->kind == BASE_JOB       ? kind_of_job(listing.given)
+                               : listing.build->kind == BASE_CONNECT ? "connect"
+                                                                     : "flink",
+                               listing.code);
     }
-    if (!folders_have_same_file(build->code)) {
-        add_other(&listing, build->code.new, build->code.new);
+    UNREACHABLE();
+}
+
+/* --- files ------------------------------------------------------------------------------------- */
+
+/* A path that leads out of the working directory from the root means the same file for both builds. */
+static void add_named(const struct listing *listing, const char *path, json_t *files)
+{
+    struct text_pool *texts = listing->texts;
+    const struct base_pair paths = {base_build_path(texts, listing->folders.old, path), path};
+    if (!file_exists(path) || base_build_is_same_place(path, paths.old)) {
+        return;
     }
-    return NULL;
+    const char *name = opened_relative_path(texts, path_whole(texts, ""), path_whole(texts, path));
+    if (!folder_is_readable(path)) {
+        (void)json_object_set_new_nocheck(files, name, json_true());
+        return;
+    }
+    json_t *below = folders_list(texts, listing->given, paths);
+    for (void *at = json_object_iter(below); at != NULL; at = json_object_iter_next(below, at)) {
+        (void)json_object_set_new_nocheck(
+            files, text_format(texts, "%s/%s", name, json_object_iter_key(at)), json_true());
+    }
+    json_decref(below);
+}
+
+/* sinkproof opens these itself, or the kernel does. */
+static void add_inputs(const struct listing *listing, json_t *files)
+{
+    const struct options *given = listing->given;
+    const char *const inputs[] = {given->check_name_or_null == NULL ? NULL : PROJECT_CONFIG_DEFAULT,
+                                  given->records,
+                                  given->schema,
+                                  given->setup,
+                                  given->variables,
+                                  given->flink_config,
+                                  given->worker_config};
+    for (size_t i = 0; i < ARRAY_COUNT(inputs); i++) {
+        if (inputs[i] != NULL) {
+            add_named(listing, inputs[i], files);
+        }
+    }
+    const enum base_kind kind = listing->build->kind;
+    for (size_t i = kind == BASE_PLUGIN ? 1 : 0; i < given->argument_count; i++) {
+        /* A worker opens what it needs of a folder. */
+        if (kind != BASE_WORKER || !folder_is_readable(given->arguments[i])) {
+            add_named(listing, given->arguments[i], files);
+        }
+    }
+}
+
+static int compare_texts(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* Returns `const char *` items. The order of the opens must not enter the digest of the change. */
+static struct buffer
+files_of(const struct listing *listing, const struct opened_files *opened, const struct code *code)
+{
+    struct buffer names = {0};
+    if (listing->folders.old == NULL) {
+        return names;
+    }
+    json_t *files = json_object();
+    if (listing->build->folder_or_null != NULL) {
+        add_inputs(listing, files);
+    }
+    opened_add_own(opened, listing->folders, files);
+    /* Only the host knows the sources of a Go program. */
+    for (size_t i = 0; listing->build->kind == BASE_WORKER && i < code->count; i++) {
+        add_named(listing, code->methods[i].file, files);
+    }
+    for (void *at = json_object_iter(files); at != NULL; at = json_object_iter_next(files, at)) {
+        *BUFFER_ADD(&names, const char *) =
+            text_format(listing->texts, "%s", json_object_iter_key(at));
+    }
+    json_decref(files);
+    if (names.size > 0) {
+        qsort(names.data, BUFFER_COUNT(&names, const char *), sizeof(const char *), compare_texts);
+    }
+    return names;
+}
+
+static void compare_file(const struct listing *listing, const char *file, struct base_pair paths)
+{
+    json_t *method = listing->build->kind == BASE_WORKER && lines_are_compared(file)
+                         ? lines_compare(listing->texts, file, paths)
+                         : NULL;
+    if (method == NULL) {
+        add_other(listing, file, paths.new);
+    } else {
+        add_digest(listing->change, method);
+        (void)json_array_append_new(listing->change->methods, method);
+    }
+}
+
+static const char *compare_files(const struct listing *listing, const struct buffer *names)
+{
+    struct text_pool *texts = listing->texts;
+    const bool has_class_path = !base_build_is_told_by_runs(listing->build);
+    json_t *modules = json_array();
+    struct base_pair classes = {"", ""};
+    for (uint32_t i = 0; i < BUFFER_COUNT(names, const char *); i++) {
+        const char *file = *BUFFER_AT(names, const char *, i);
+        const struct base_pair paths = folders_pair(texts, listing->folders, file);
+        if (!has_class_path && has_ending(file, ".py") && strstr(file, "-packages/") == NULL) {
+            /* A module that is the same may import one that is not. */
+            (void)json_array_append_new(modules, json_string(file));
+        } else if ((has_class_path && is_of_class_path(file)) || folders_have_same_file(paths)) {
+            continue;
+        } else if (has_ending(file, ".jar .class")) {
+            classes = (struct base_pair){text_format(texts, "%s:%s", classes.old, paths.old),
+                                         text_format(texts, "%s:%s", classes.new, paths.new)};
+        } else {
+            compare_file(listing, file, paths);
+        }
+    }
+    const char *problem =
+        json_array_size(modules) > 0 ? compare_modules(listing, json_incref(modules)) : NULL;
+    json_decref(modules);
+    return problem != NULL ? problem : compare_classes(listing, "program", classes);
+}
+
+/* --- the change -------------------------------------------------------------------------------- */
+
+static const char *uncompared_or_null(struct text_pool *texts, const struct listing *listing)
+{
+    const struct base_build *build = listing->build;
+    const char *target = listing->given->arguments[0];
+    if (build->shared_or_null != NULL) {
+        return text_format(texts,
+                           "changes to %s, which lies outside the working directory",
+                           build->shared_or_null);
+    }
+    return listing->folders.old == NULL && build->kind != BASE_PLUGIN &&
+                   !has_ending(target, ".jar") && file_exists(target)
+               ? text_format(
+                     texts, "changes to %s itself; a folder as --base compares it too", target)
+               : NULL;
+}
+
+static void begin(struct change *change)
+{
+    change_fini(change);
+    *change = (struct change){.methods = json_array(), .others = json_array()};
+}
+
+static const char *compare(const struct listing *listing, const struct buffer *names)
+{
+    const char *problem = compare_code(*listing);
+    return problem != NULL ? problem : compare_files(listing, names);
+}
+
+static struct base_pair reversed(struct base_pair pair)
+{
+    return (struct base_pair){pair.new, pair.old};
+}
+
+const char *listing_compare(struct change_ledger *ledger, const struct code *code)
+{
+    struct text_pool texts = {0};
+    const struct base_build *build = &ledger->build;
+    struct listing listing = {
+        .texts = &texts,
+        .given = &ledger->given,
+        .build = build,
+        .answers = ledger->answers,
+        .change = &ledger->change,
+        .code = build->code,
+        .folders = base_build_is_told_by_runs(build)
+                       ? build->code
+                       : (struct base_pair){build->folder_or_null, "."},
+    };
+    struct change *removals = &ledger->removals_or_null->change;
+    begin(&ledger->change);
+    begin(removals);
+    ledger->change.uncompared_or_null = uncompared_or_null(ledger->texts, &listing);
+    struct buffer names = files_of(&listing, &ledger->opened, code);
+    const char *problem = compare(&listing, &names);
+    if (problem == NULL && json_array_size(ledger->change.methods) > 0 && build->kind != BASE_JOB) {
+        listing.change = removals;
+        listing.code = reversed(listing.code);
+        listing.folders = reversed(listing.folders);
+        problem = compare(&listing, &names);
+        change_keep_removals(removals, &ledger->change);
+    }
+    problem = problem == NULL ? NULL : text_format(ledger->texts, "%s", problem);
+    buffer_fini(&names);
+    text_pool_fini(&texts);
+    return problem;
+}
+
+void listing_update(struct change_ledger *ledger, const struct code *code)
+{
+    const char *problem = listing_compare(ledger, code);
+    if (problem != NULL) {
+        ledger->change.uncompared_or_null =
+            text_format(ledger->texts, "which lines have changed, since %s", problem);
+    }
+    if (base_build_is_told_by_runs(&ledger->build)) {
+        change_ledger_add_methods(ledger, ledger->last_told_by_runs);
+    }
+}
+
+/* A JVM sink may read any file of its working directory. */
+static bool has_other_difference(const struct change_ledger *ledger)
+{
+    struct text_pool texts = {0};
+    const struct base_pair folders = {ledger->build.folder_or_null, "."};
+    json_t *files = folders_list(&texts, &ledger->given, folders);
+    bool has = false;
+    for (void *at = json_object_iter(files); at != NULL && !has;
+         at = json_object_iter_next(files, at)) {
+        const char *file = json_object_iter_key(at);
+        has =
+            !is_of_class_path(file) && !folders_have_same_file(folders_pair(&texts, folders, file));
+    }
+    json_decref(files);
+    text_pool_fini(&texts);
+    return has;
+}
+
+bool listing_is_in_doubt(struct change_ledger *ledger)
+{
+    const struct base_build *build = &ledger->build;
+    if (base_build_is_told_by_runs(build)) {
+        return true;
+    }
+    /* A sink in C can open no file. */
+    if (build->folder_or_null == NULL || build->kind == BASE_PLUGIN) {
+        return false;
+    }
+    const char *key = text_format(ledger->texts, "files\n%s", build->folder_or_null);
+    if (json_object_get(ledger->answers, key) == NULL) {
+        (void)json_object_set_new_nocheck(
+            ledger->answers, key, json_boolean(has_other_difference(ledger)));
+    }
+    return json_is_true(json_object_get(ledger->answers, key));
 }

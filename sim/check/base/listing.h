@@ -1,16 +1,20 @@
-/* Finds what differs between two builds. Whatever cannot be shown to have no effect counts as a change. */
+/* Finds what differs between two builds. Whatever cannot be shown to have no effect counts as a change.
+ *
+ * The code of a JVM sink or job is its class path, which is compared before any run. Any other file counts if the
+ * check names it, or if a run has opened it. So the change of a check may grow while it runs. */
 #ifndef SIM_CHECK_BASE_LISTING_H
 #define SIM_CHECK_BASE_LISTING_H
 
-#include "sim/check/base/build.h"
-#include "sim/check/base/change.h"
+#include "sim/check/base/ledger.h"
 
-/* `answers` is an object in which those of the hosts are kept for further checks. Returns NULL, or what is wrong.
- * Call change_fini in any case. */
-const char *listing_compare(struct text_pool *texts,
-                            const struct options *given,
-                            const struct base_build *build,
-                            json_t *answers,
-                            struct change *change);
+/* Set the changes of the check in progress in both ledgers. `code` has the lines that the host has listed so far.
+ * Returns NULL, or what is wrong. */
+const char *listing_compare(struct change_ledger *ledger, const struct code *code);
+
+/* The same after runs. What is wrong is then reported as not tested. */
+void listing_update(struct change_ledger *ledger, const struct code *code);
+
+/* Whether only its runs can show that the change has no effect on the check in progress. */
+bool listing_is_in_doubt(struct change_ledger *ledger);
 
 #endif

@@ -1,5 +1,6 @@
 #include "sim/check/base/parting.h"
 
+#include "sim/check/base/listing.h"
 #include "sim/check/base/pilot.h"
 #include "sim/check/upgrades.h"
 #include "sim/os/interrupt.h"
@@ -133,28 +134,19 @@ static json_t *reply_of_base(const struct comparison *comparison,
     return json_pack("{s:o,s:b}", "trace", trace, "has", violation->blame == REPORT_BLAME_BOTH);
 }
 
-void parting_add(const struct comparison *comparison_or_null,
-                 struct session *session,
-                 const struct scenario *scenario,
-                 const char *path,
-                 struct report_run *one)
+struct parting parting_find(const struct comparison *comparison,
+                            struct session *session,
+                            const struct scenario *scenario,
+                            const char *path,
+                            const struct report_violation *violation)
 {
-    const struct comparison *comparison = comparison_or_null;
-    if (comparison == NULL || one->violation_count == 0 || interrupt_is_pending()) {
-        return;
-    }
     struct text_pool *texts = &session->texts;
-    struct report_violation *violation = text_memory(texts, 1, sizeof *violation);
-    *violation = one->violations[0];
-    one->violations = violation;
-    one->violation_count = 1;
     struct reproducer *reproducer = reproducer_create(scenario);
     CHECK(reproducer != NULL);
     json_t *reply = reply_of_base(comparison, session, reproducer, path, violation);
     json_t *theirs = json_object_get(reply, "trace");
-    struct report_change *change = text_memory(texts, 1, sizeof *change);
-    change->is_in_base = json_is_true(json_object_get(reply, "has"));
-    violation->change_or_null = change;
+    struct parting parting = {.change.is_in_base = json_is_true(json_object_get(reply, "has"))};
+    struct report_change *change = &parting.change;
     json_t *ours =
         change->is_in_base ? NULL : pilot_trace(reproducer, session->options->hang_after);
     size_t position = 0;
@@ -167,21 +159,47 @@ void parting_add(const struct comparison *comparison_or_null,
         change->before = text_format(texts, "%s", line_of(theirs, position));
         change->after = text_format(texts, "%s", line_of(ours, position));
     }
+    parting.are_runs_equal = has_both && change->before == NULL;
+    /* These runs may be the first to open a changed file. */
+    listing_update(comparison->ledger, &comparison->first_code);
     if (ours != NULL && session->hosted_or_null != NULL) {
         const uint64_t events = has_both ? events_up_to(session->hosted_or_null, position) : 0;
         const struct report_source *places = NULL;
         size_t count = ran_until(comparison, session, reproducer, events, &places);
         /* Some lines run once for all runs, as when a table is planned. */
-        if (count == 0 && change->before != NULL) {
+        if (count == 0 && (change->before != NULL || violation->cause_or_null == NULL)) {
             count =
                 change_ran(texts, &comparison->ledger->change, &comparison->first_code, &places);
         }
         if (count > 0) {
             change->lines = words_of(texts, places, count);
-            put_first(texts, most_telling(places, count), violation);
+            parting.place_or_null = most_telling(places, count);
         }
     }
     json_decref(ours);
     json_decref(reply);
     reproducer_destroy(reproducer);
+    return parting;
+}
+
+void parting_add(const struct comparison *comparison_or_null,
+                 struct session *session,
+                 const struct scenario *scenario,
+                 const char *path,
+                 struct report_run *one)
+{
+    if (comparison_or_null == NULL || one->violation_count == 0 || interrupt_is_pending()) {
+        return;
+    }
+    struct text_pool *texts = &session->texts;
+    struct report_violation *violation = text_memory(texts, 1, sizeof *violation);
+    *violation = one->violations[0];
+    one->violations = violation;
+    one->violation_count = 1;
+    struct parting *parting = text_memory(texts, 1, sizeof *parting);
+    *parting = parting_find(comparison_or_null, session, scenario, path, violation);
+    violation->change_or_null = &parting->change;
+    if (parting->place_or_null != NULL) {
+        put_first(texts, parting->place_or_null, violation);
+    }
 }

@@ -2,7 +2,9 @@
 
 #include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/contracts/type.h"
+#include "sim/check/base/cells.h"
 #include "sim/check/base/pilot.h"
+#include "sim/check/base/stored.h"
 #include "sim/check/stages/schedule.h"
 #include "sim/check/subject.h"
 #include "sim/check/trial_run/trial_run.h"
@@ -12,6 +14,7 @@
 #include "sim/os/interrupt.h"
 #include "sim/os/temporary_folder.h"
 #include "sim/os/words.h"
+#include "sim/process/child/engine.h"
 #include "sim/sweep/line_coverage.h"
 
 #include <errno.h>
@@ -57,7 +60,8 @@ static json_t *receive_line(int socket)
             buffer_append(&line, (struct bytes){block, is_open ? (size_t)size : 0});
         }
     }
-    json_t *message = is_open ? json_loadb((const char *)line.data, line.size, 0, NULL) : NULL;
+    json_t *message =
+        is_open ? json_loadb((const char *)line.data, line.size, JSON_ALLOW_NUL, NULL) : NULL;
     buffer_fini(&line);
     return message;
 }
@@ -100,11 +104,13 @@ static struct code code_of_search(struct session *session)
                     line_coverage_of_sweep(session->hosted_or_null, &session->texts, NULL));
 }
 
-static bool has_run_removals(struct check *check)
+static bool has_answers(struct check *check)
 {
     struct session *session = check->generator->session;
+    const struct change_ledger *ledger = session->options->ledger_or_null;
     (void)code_of_search(session);
-    return !change_ledger_lacks_line(session->options->ledger_or_null->removals_or_null);
+    return (ledger->cells->wanted_or_null == NULL || ledger->cells->has_wanted) &&
+           !change_ledger_lacks_line(ledger->removals_or_null);
 }
 
 static struct seed_list seeds_of(struct text_pool *texts, json_t *array_or_null)
@@ -117,21 +123,28 @@ static struct seed_list seeds_of(struct text_pool *texts, json_t *array_or_null)
     return (struct seed_list){seeds, count};
 }
 
-/* Has the search of the check itself if the question names an accept file, and otherwise a shorter one. */
 static void plan_search(struct check *check, struct options *options, json_t *question)
 {
     struct text_pool *texts = &check->generator->session->texts;
+    struct change_ledger *ledger = options->ledger_or_null;
+    json_t *wanted = json_object_get(question, "wanted");
+    ledger->cells->wanted_or_null = json_object_size(wanted) > 0 ? wanted : NULL;
+    json_decref(ledger->removals_or_null->change.methods);
+    ledger->removals_or_null->change.methods = json_incref(json_object_get(question, "removals"));
     const char *accept = change_text(question, "accept");
     if (accept[0] != '\0' && accepted_read(texts, accept, &check->accepted) == STATUS_OK) {
         const struct seed_list favoured = seeds_of(texts, json_object_get(question, "favoured"));
         generator_favour(check->generator, favoured.items, favoured.count);
         check->chosen = seeds_of(texts, json_object_get(question, "chosen"));
+    } else if (json_is_true(json_object_get(question, "needs_removed_lines"))) {
+        check->has_enough_or_null = has_answers;
+        if (stages_include_all(options)) {
+            options->seeds = (struct seed_range){1, pilot_plain_seeds(check->generator)};
+            options->given[OPTION_SEEDS] = options->given[OPTION_CHECKLIST] = true;
+        }
     } else {
-        check->has_enough_or_null = has_run_removals;
-    }
-    if (check->has_enough_or_null != NULL && stages_include_all(options)) {
-        options->seeds = (struct seed_range){1, pilot_plain_seeds(check->generator)};
-        options->given[OPTION_SEEDS] = options->given[OPTION_CHECKLIST] = true;
+        ledger->cells->ends_with_wanted = options->given[OPTION_CHECKLIST] = true;
+        options->given[OPTION_SEEDS] = options->given[OPTION_FOR] = false;
     }
     options->stop_at = NULL; /* no finding of the base ends the search */
     options->repeat = 0;
@@ -153,6 +166,8 @@ static json_t *answer_search(struct check_subject *subject, json_t *question)
         (void)json_array_append_new(json_object_get(reply, "accepted"),
                                     json_integer((json_int_t)summary->accepted[i].runs));
     }
+    (void)json_object_set_new(
+        reply, "reactions", base_cells_reactions(evidence->checklist_or_null));
     if (session->hosted_or_null != NULL) {
         (void)json_object_set_new(reply, "methods", methods_of(code_of_search(session)));
     }
@@ -168,6 +183,11 @@ static json_t *answer(struct check_subject *subject, json_t *question)
         return answer_search(subject, question);
     }
     struct generator *generator = &subject->generator;
+    if (json_object_get(question, "stored") != NULL) {
+        return stored_of_run(generator,
+                             json_object_get(question, "stored"),
+                             (uint64_t)json_integer_value(json_object_get(question, "identity")));
+    }
     struct hosted *hosted = subject->session.hosted_or_null;
     const struct hosted_type *type = hosted_type_of(generator->settings.sink);
     const bool takes_rows = type != NULL && engine_descriptor_of(&type->sink)->has_contract &&
@@ -203,6 +223,17 @@ static struct options options_of_base(const struct options *checked)
     return options;
 }
 
+/* A Python sink keeps the interpreter of the new build, which a relative path may name. */
+static bool enter_base(struct text_pool *texts, const char *folder)
+{
+    const char *python = engine_variable("SINKPROOF_PYTHON");
+    if (strchr(python, '/') != NULL) {
+        /* NOLINTNEXTLINE(concurrency-mt-unsafe): there is one thread */
+        (void)setenv("SINKPROOF_PYTHON", path_whole(texts, python), 1);
+    }
+    return chdir(folder) == 0;
+}
+
 static bool open_base(struct text_pool *texts,
                       const struct options *checked,
                       const char *out,
@@ -212,7 +243,8 @@ static bool open_base(struct text_pool *texts,
     struct options *options = &ledger->build.options;
     *options = options_of_base(checked);
     options->out = out;
-    const char *problem = ledger->build.kind == BASE_WORKER && chdir(checked->base) != 0
+    opened_announce(&ledger->opened, OPENED_BY_BASE);
+    const char *problem = ledger->build.runs_in_folder && !enter_base(texts, checked->base)
                               ? "its folder cannot be entered"
                               : ledger->adjust(texts, options);
     if (problem != NULL) {
@@ -321,23 +353,32 @@ static json_t *array_of(struct seed_list seeds)
     return array;
 }
 
-void peer_ask_search(struct base_peer *peer, const struct peer_search *same_or_null)
+void peer_ask_search(struct base_peer *peer, const struct peer_search *search)
 {
     struct text_pool texts = {0};
-    json_t *question = json_pack("{s:b}", "search", true);
-    if (same_or_null != NULL) {
-        (void)json_object_update_new(
-            question,
-            json_pack("{s:o,s:o,s:o}",
-                      "accept",
-                      json_string_nocheck(path_whole(&texts, same_or_null->accept)),
-                      "favoured",
-                      array_of(same_or_null->favoured),
-                      "chosen",
-                      array_of(same_or_null->chosen)));
-    }
-    ask(peer, question);
+    const char *accept = search->accept_or_null;
+    ask(peer,
+        json_pack("{s:b,s:O,s:O,s:b,s:o,s:o,s:o}",
+                  "search",
+                  true,
+                  "wanted",
+                  search->wanted,
+                  "removals",
+                  search->removals,
+                  "needs_removed_lines",
+                  search->needs_removed_lines,
+                  "accept",
+                  json_string_nocheck(accept == NULL ? "" : path_whole(&texts, accept)),
+                  "favoured",
+                  array_of(search->favoured),
+                  "chosen",
+                  array_of(search->chosen)));
     text_pool_fini(&texts);
+}
+
+void peer_ask_stored(struct base_peer *peer, json_t *scenario, uint64_t identity)
+{
+    ask(peer, json_pack("{s:O,s:I}", "stored", scenario, "identity", (json_int_t)identity));
 }
 
 void peer_ask_failure(struct base_peer *peer,

@@ -26,15 +26,22 @@ void peer_stop(struct base_peer *peer);
 void peer_ask_build(struct base_peer *peer, bool runs_pilot);
 
 struct peer_search {
-    const char *accept; /* the path of the file */
+    json_t *wanted;   /* cells, as from base_cells_wanted */
+    json_t *removals; /* the methods of that ledger's change */
+    bool needs_removed_lines;
+    /* With the path of an accept file, it is the same search as the check's. */
+    const char *accept_or_null;
     struct seed_list favoured;
     struct seed_list chosen;
 };
 
-/* Have the base make the same search as the check, or else run the checklist and its first seeds. Like that of
- * peer_ask_build, the reply has the `methods` of code_read. It also has the number of `runs`, and under `accepted`
- * in how many of them each entry of the file occurred. */
-void peer_ask_search(struct base_peer *peer, const struct peer_search *same_or_null);
+/* Have the base search until it has run the wanted cells, and the removed lines if they are needed. Like that of
+ * peer_ask_build, the reply has the `methods` of code_read. It also has the `reactions` of base_cells_reactions, the
+ * number of `runs`, and under `accepted` in how many of them each entry of the file occurred. */
+void peer_ask_search(struct base_peer *peer, const struct peer_search *search);
+
+/* The reply is the result of stored_of_run. */
+void peer_ask_stored(struct base_peer *peer, json_t *scenario, uint64_t identity);
 
 /* The reply has the `trace` of a saved failure on the base, and whether that `has` the finding too. */
 void peer_ask_failure(struct base_peer *peer,

@@ -1,7 +1,7 @@
 #include "sim/check/checklist/checklist.h"
 
 #include "scenarios/read/contracts/descriptor.h"
-#include "sim/check/base/ledger.h"
+#include "sim/check/base/cells.h"
 #include "sim/check/checklist/breadth.h"
 #include "sim/check/checklist/load.h"
 #include "sim/check/checklist/reactions.h"
@@ -513,25 +513,11 @@ uint64_t checklist_runs_left(const struct checklist *checklist)
            checklist->cells_taken;
 }
 
-/* With --base, no cell whose call passes through the change is left to the optional part of the budget. */
-static void favour_change(struct checklist *checklist)
-{
-    const struct change_ledger *ledger =
-        checklist->stages->generator->session->options->ledger_or_null;
-    for (uint32_t i = 0; ledger != NULL && i < cells_count(&checklist->cells); i++) {
-        struct cell *cell = cells_at(&checklist->cells, i);
-        if (cell->rank > RANK_SITES && cell->site_or_null != NULL &&
-            change_has_frame(&ledger->change, cell->site_or_null->label.text)) {
-            cell->rank = RANK_SITES;
-        }
-    }
-}
-
 /* Under a time limit, a verdict comes before anything else. No budget may withhold it. */
 static void order_cells(struct checklist *checklist)
 {
     cells_add_late(&checklist->cells);
-    favour_change(checklist);
+    base_cells_order(checklist->stages, &checklist->cells);
     if (checklist->quick_budget > 0) {
         const uint32_t taken = checklist->cells_taken;
         checklist->reserved =
@@ -660,6 +646,7 @@ static void name_missed(struct checklist *checklist)
 const struct report_checklist *checklist_close(struct checklist *checklist)
 {
     name_missed(checklist);
+    base_cells_keep(checklist->stages, &checklist->cells);
     if (has_contract(checklist->stages->generator)) {
         reactions_compare(checklist->stages->generator, &checklist->cells);
     }

@@ -14,7 +14,9 @@ const FRAMES_MAX = 6;
 const FRAMES_SEARCHED = 40;
 const NUMBERS_MAX = 64;
 const LOG = process.env.SINKPROOF_CALLS;
-const LINES = process.env.SINKPROOF_LINES && path.join(process.env.SINKPROOF_LINES, "once");
+// Under --base, the lines of all runs count.
+const LINES_BELOW = process.env.SINKPROOF_LINES_ALWAYS ? "" : "once";
+const LINES = process.env.SINKPROOF_LINES && path.join(process.env.SINKPROOF_LINES, LINES_BELOW);
 
 /**
  * @param {string | null | undefined} name the path or URL of a script

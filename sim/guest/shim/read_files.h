@@ -1,4 +1,4 @@
-/* Tells sinkproof which settings files the process opens; see read_list.h. */
+/* Tells sinkproof which files the process opens; see read_list.h and opened_list.h. */
 #ifndef SIM_GUEST_SHIM_READ_FILES_H
 #define SIM_GUEST_SHIM_READ_FILES_H
 

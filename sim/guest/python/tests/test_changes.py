@@ -19,13 +19,14 @@ def store(rows):
 '''
 
 
-def changes(folder, command, **files):
-    """Takes a pair of texts for each module."""
+def changes(folder, opened, **files):
+    """Takes a pair of texts for each module. Two underscores in its name stand for a slash."""
     for side in (0, 1):
-        (folder / str(side)).mkdir()
         for name, texts in files.items():
-            (folder / str(side) / f"{name}.py").write_text(texts[side])
-    return compare(folder / "0", folder / "1", [f"{name}.py" for name in files], command)
+            path = folder / str(side) / f"{name.replace('__', '/')}.py"
+            path.parent.mkdir(parents=True, exist_ok=True)
+            path.write_text(texts[side])
+    return compare(folder / "0", folder / "1", opened)
 
 
 @pytest.mark.parametrize(
@@ -42,16 +43,28 @@ def changes(folder, command, **files):
     ],
 )
 def test_only_what_runs_differently_has_changed(tmp_path, old, new, lines):
-    found = changes(tmp_path, "python app.py", app=(OLD, OLD.replace(old, new)))
+    found = changes(tmp_path, ["app.py"], app=(OLD, OLD.replace(old, new)))
     assert [line for method in found["methods"] for line in method["lines"]] == lines
 
 
-def test_a_module_that_nothing_imports_counts_but_is_not_measured(tmp_path):
+def test_a_module_counts_if_it_is_opened_or_imported(tmp_path):
     edit = ("a = 1\n", "a = 2\n")
-    found = changes(tmp_path, "python app.py", app=(OLD, OLD), helper=edit, other=edit)
-    counted = {each["file"]: each["is_measured"] for each in found["methods"] if each["words"]}
-    assert counted == {"helper.py": True, "other.py": False}
+    files = {"app": (OLD, OLD), "helper": edit, "named": edit, "other": edit}
+    found = changes(tmp_path, ["app.py", "named.py"], **files)
+    counted = {each["file"]: each["is_measured"] for each in found["methods"]}
+    assert counted == {"helper.py": True, "named.py": False}
+
+
+@pytest.mark.parametrize(
+    "statement",
+    ["from . import refunds", "from .refunds import a", "import shop.refunds", "import refunds"],
+)
+def test_an_import_that_never_runs_counts(tmp_path, statement):
+    app = f"def rare():\n    {statement}\n"
+    edit = ("a = 1\n", "a = 2\n")
+    found = changes(tmp_path, ["shop/app.py"], shop__app=(app, app), shop__refunds=edit)
+    assert [(x["file"], x["is_measured"]) for x in found["methods"]] == [("shop/refunds.py", True)]
 
 
 def test_a_module_that_cannot_be_parsed_has_changed(tmp_path):
-    assert changes(tmp_path, "python app.py", app=(OLD, "def ("))["others"] == ["app.py"]
+    assert changes(tmp_path, ["app.py"], app=(OLD, "def ("))["others"] == ["app.py"]

@@ -1,14 +1,13 @@
 """Compares the Python files of two builds, in the form that sim/check/base/change.h gives.
 
-Standard input has a JSON object: `old` and `new` are the two folders, `files` all their Python
-files, and `command` the words that start the program. No file is imported.
+Standard input has a JSON object: `old` and `new` are the two folders, and `files` the modules that
+runs have opened, by their paths from there. No file is imported.
 """
 
 import ast
 import copy
 import difflib
 import json
-import re
 import sys
 import zlib
 from collections.abc import Iterator
@@ -99,27 +98,42 @@ def _methods(file: str, old: list[_Statement], new: list[_Statement]) -> list[Me
     return methods or ([{"file": file, "lines": []}] if old and not new else [])
 
 
-def _words(text: str) -> set[str]:
-    return set(re.findall(r"\w+", text))
+def _imports(folder: Path, file: PurePath) -> Iterator[PurePath]:
+    """Yield each path that an import statement of the file may mean."""
+    try:
+        tree = ast.parse((folder / file).read_bytes())
+    except (OSError, SyntaxError, ValueError, RecursionError):
+        return
+    for node in ast.walk(tree):
+        if isinstance(node, ast.Import):
+            homes, names = list(file.parents), [each.name for each in node.names]
+        elif isinstance(node, ast.ImportFrom):
+            homes = list(file.parents[node.level - 1 : node.level] if node.level else file.parents)
+            module = node.module or ""
+            names = [module, *(f"{module}.{each.name}" for each in node.names)]
+        else:
+            continue
+        for path in (home.joinpath(*name.split(".")) for home in homes for name in names):
+            yield PurePath(f"{path}.py")
+            yield path / "__init__.py"
 
 
-def _imported(folder: Path, files: list[str], command: str) -> set[str]:
-    """The modules that the command names, and those that their import statements name."""
-    words, reached = _words(command), set[str]()
-    while found := [x for x in files if x not in reached and PurePath(x).stem in words]:
-        reached.update(found)
-        for path in (folder / file for file in found if (folder / file).exists()):
-            text = path.read_text(errors="replace")
-            words |= _words(" ".join(re.findall(r"^\s*(?:import|from) .+", text, re.MULTILINE)))
+def _imported(folder: Path, files: list[str]) -> set[str]:
+    """An import in a function that never runs opens nothing, but its module is still the program's."""
+    reached, waiting = set[str](), list(files)
+    while waiting:
+        for path in _imports(folder, PurePath(waiting.pop())):
+            if str(path) not in reached and (folder / path).is_file():
+                reached.add(str(path))
+                waiting.append(str(path))
     return reached
 
 
-def compare(old: Path, new: Path, files: list[str], command: str) -> Message:
-    """Each changed module counts, because a variable or a setting can name any of them."""
-    imported = _imported(new, files, command)
+def compare(old: Path, new: Path, files: list[str]) -> Message:
+    imported = _imported(new, files)
     methods: list[Message] = []
     others: list[str] = []
-    for file in files:
+    for file in sorted(imported.union(files)):
         before, after = (x.read_bytes() if x.exists() else None for x in (old / file, new / file))
         if before == after:
             continue
@@ -128,13 +142,11 @@ def compare(old: Path, new: Path, files: list[str], command: str) -> Message:
         except (SyntaxError, ValueError, RecursionError):
             others.append(file)  # The check itself will report the error.
             continue
-        methods += [{**method, "words": [""], "is_measured": file in imported} for method in found]
+        is_measured = file in imported and not file.startswith("../")
+        methods += [{**method, "is_measured": is_measured} for method in found]
     return {"methods": methods, "others": others}
 
 
 if __name__ == "__main__":
     asked = json.load(sys.stdin)
-    json.dump(
-        compare(Path(asked["old"]), Path(asked["new"]), asked["files"], asked["command"]),
-        sys.stdout,
-    )
+    json.dump(compare(Path(asked["old"]), Path(asked["new"]), asked["files"]), sys.stdout)

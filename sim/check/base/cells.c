@@ -1,0 +1,177 @@
+#include "sim/check/base/cells.h"
+
+#include "sim/check/base/ledger.h"
+
+#include <ctype.h>
+
+/* A cell has a key for each degree of likeness. A change may rename the method that makes a call, or move the call
+ * from mid-stream to a checkpoint. */
+enum likeness {
+    SAME_SITE = 0,
+    SAME_MOMENT,
+    SAME_FAILURE,
+    LIKENESS_COUNT,
+};
+
+static const char *without_digits(struct text_pool *texts, const char *text)
+{
+    char *result = text_format(texts, "%s", text);
+    char *end = result;
+    for (; *text != '\0'; text++) {
+        if (!isdigit((unsigned char)*text)) {
+            *end++ = *text;
+        }
+    }
+    *end = '\0';
+    return result;
+}
+
+static const char *
+key_of(struct text_pool *texts, const struct report_cell *cell, enum likeness likeness)
+{
+    return text_format(texts,
+                       "%d|%s|%s|%d|%s|%s|%s",
+                       likeness,
+                       cell->call,
+                       cell->failure,
+                       cell->is_lasting,
+                       likeness <= SAME_MOMENT ? cell->variant : "",
+                       likeness <= SAME_MOMENT ? cell->moment : "",
+                       likeness == SAME_SITE ? without_digits(texts, cell->site) : "");
+}
+
+bool base_cells_is_worse(enum report_reaction now, enum report_reaction before)
+{
+    if (now < REACTION_FAILED_JOB || before <= REACTION_NOT_REACHED) {
+        return false;
+    }
+    /* A job that stops keeps the rows that a dead letter gives up, so each is worse than the other in one way. */
+    return now > before || (now == REACTION_DEAD_LETTERED && before == REACTION_STOPPED);
+}
+
+/* --- The new build ----------------------------------------------------------------------------- */
+
+/* No cell whose call passes through the change is left to the optional part of the budget. */
+static void favour_change(const struct change *change, struct cells *cells)
+{
+    for (uint32_t i = 0; i < cells_count(cells); i++) {
+        struct cell *cell = cells_at(cells, i);
+        const enum cell_rank rank = cell->is_first ? RANK_BREADTH : RANK_SITES;
+        if (cell->rank > rank && cell->site_or_null != nullptr &&
+            change_has_frame(change, cell->site_or_null->label.text)) {
+            cell->rank = rank;
+        }
+    }
+}
+
+void base_cells_keep(struct stages *stages, const struct cells *cells)
+{
+    struct session *session = stages->generator->session;
+    const struct change_ledger *ledger = session->options->ledger_or_null;
+    if (ledger == nullptr) {
+        return;
+    }
+    ledger->cells->setbacks.size = 0;
+    for (uint32_t i = 0; i < cells_count(cells); i++) {
+        const struct cell *cell = cells_at(cells, i);
+        if (cell->shown.reaction >= REACTION_FAILED_JOB) {
+            struct small_job *job = text_memory(&session->texts, 1, sizeof *job);
+            *job = *cell->job;
+            struct cell *kept = BUFFER_ADD(&ledger->cells->setbacks, struct cell);
+            *kept = *cell;
+            kept->job = job;
+        }
+    }
+}
+
+/* It maps the key of each cell to run to the key of the least that answers for it. */
+json_t *base_cells_wanted(const struct base_cells *cells)
+{
+    struct text_pool texts = {};
+    json_t *wanted = json_object();
+    for (uint32_t i = 0; i < BUFFER_COUNT(&cells->setbacks, struct cell); i++) {
+        struct report_cell cell = BUFFER_AT(&cells->setbacks, struct cell, i)->shown;
+        /* The checklist makes the cell of an outage only after that of a single failure. */
+        for (int tries = cell.is_lasting ? 2 : 1; tries > 0; tries--, cell.is_lasting = false) {
+            (void)json_object_set_new(wanted,
+                                      key_of(&texts, &cell, SAME_MOMENT),
+                                      json_string(key_of(&texts, &cell, SAME_FAILURE)));
+        }
+    }
+    text_pool_fini(&texts);
+    return wanted;
+}
+
+enum report_reaction base_cells_reaction_in(json_t *reactions, const struct report_cell *cell)
+{
+    struct text_pool texts = {};
+    json_int_t found = REACTION_NOT_RUN;
+    for (enum likeness at = SAME_SITE; at < LIKENESS_COUNT && found == REACTION_NOT_RUN; at++) {
+        found = json_integer_value(json_object_get(reactions, key_of(&texts, cell, at)));
+    }
+    text_pool_fini(&texts);
+    return (enum report_reaction)found;
+}
+
+/* --- The base ---------------------------------------------------------------------------------- */
+
+/* Returns whether all have run. A call that the base makes only after a failure appears in the usual order. */
+static bool favour_wanted(json_t *wanted, struct cells *cells)
+{
+    struct text_pool texts = {};
+    json_t *tried = json_object();
+    bool has_all = true;
+    for (uint32_t i = 0; i < cells_count(cells); i++) {
+        struct cell *cell = cells_at(cells, i);
+        if (cell->is_taken) {
+            (void)json_object_set_new(
+                tried, key_of(&texts, &cell->shown, SAME_FAILURE), json_true());
+        } else if (json_object_get(wanted, key_of(&texts, &cell->shown, SAME_MOMENT)) != nullptr) {
+            cell->rank = RANK_OPENING;
+            has_all = false;
+        } else if (cell->rank == RANK_OPENING) {
+            cell->rank = RANK_CRASH;
+        }
+    }
+    for (void *at = json_object_iter(wanted); at != nullptr;
+         at = json_object_iter_next(wanted, at)) {
+        has_all &= json_object_get(tried, json_string_value(json_object_iter_value(at))) != nullptr;
+    }
+    json_decref(tried);
+    text_pool_fini(&texts);
+    return has_all;
+}
+
+json_t *base_cells_reactions(const struct report_checklist *table_or_null)
+{
+    struct text_pool texts = {};
+    json_t *reactions = json_object();
+    for (size_t i = 0; table_or_null != nullptr && i < table_or_null->cell_count; i++) {
+        const struct report_cell *cell = &table_or_null->cells[i];
+        for (enum likeness at = SAME_SITE;
+             at < LIKENESS_COUNT && cell->reaction > REACTION_NOT_REACHED;
+             at++) {
+            const char *key = key_of(&texts, cell, at);
+            if (cell->reaction > json_integer_value(json_object_get(reactions, key))) {
+                (void)json_object_set_new(reactions, key, json_integer(cell->reaction));
+            }
+        }
+    }
+    text_pool_fini(&texts);
+    return reactions;
+}
+
+void base_cells_order(struct stages *stages, struct cells *cells)
+{
+    const struct change_ledger *ledger = stages->generator->session->options->ledger_or_null;
+    if (ledger == nullptr) {
+        return;
+    }
+    struct base_cells *own = ledger->cells;
+    if (own->wanted_or_null == nullptr) {
+        favour_change(&ledger->change, cells);
+    } else {
+        own->has_wanted = favour_wanted(own->wanted_or_null, cells);
+        stages->has_enough |= own->has_wanted && own->ends_with_wanted;
+    }
+}
