@@ -21,6 +21,15 @@ struct freedom freedom_draw(const struct model_env *env, uint32_t count)
     return freedom;
 }
 
+struct freedom freedom_draw_look_up(const struct model_env *env, uint32_t count, uint32_t found)
+{
+    struct freedom freedom = freedom_draw(env, count);
+    if (env->world->served && !freedom.is_reversed && found > 0 && found < count) {
+        freedom.is_reversed = failure_draw(env->world, AT_MIXED) != NULL;
+    }
+    return freedom;
+}
+
 struct freedom freedom_draw_order(const struct model_env *env, uint32_t count)
 {
     return (struct freedom){

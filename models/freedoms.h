@@ -15,6 +15,9 @@ struct freedom {
 /* Draw while a request is handled. `count` is how many items its response would have. */
 struct freedom freedom_draw(const struct model_env *env, uint32_t count);
 
+/* The same for a look-up of `count` keys, of which `found` exist. */
+struct freedom freedom_draw_look_up(const struct model_env *env, uint32_t count, uint32_t found);
+
 /* The same for the rows of a query without ORDER BY, none of which is left out. */
 struct freedom freedom_draw_order(const struct model_env *env, uint32_t count);
 

@@ -11,7 +11,8 @@
 #define WEIGHT_NOT_ONCE    100
 #define WEIGHT_NOT_LASTING 1200
 
-#define WEIGHT_OF(traits, usual) (((traits)&FAILURE_ON_REQUEST) != 0 ? 0 : (usual))
+#define WEIGHT_OF(traits, usual)                                                                   \
+    (((traits) & (FAILURE_ON_REQUEST | FAILURE_UNSEEDED)) != 0 ? 0 : (usual))
 
 #define KIND_OF(shape, effect)                                                                     \
     ((effect) == APPLIED_LATER ? FAULT_APPLIED_LATER                                               \

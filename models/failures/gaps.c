@@ -15,9 +15,14 @@ const struct failure_gap failure_gaps[] = {
     {"storage", "an upload that is damaged on its way", "the network never changes bytes"},
     {"kafka", "UNKNOWN_PRODUCER_ID", "it needs the profile adversary"},
     {"kafka", "INVALID_PRODUCER_ID_MAPPING", "it comes only once a transactional id has expired"},
-    {"kafka", "TRANSACTION_ABORTABLE", "it belongs to newer versions of the APIs than are served"},
+    {"kafka",
+     "TRANSACTION_ABORTABLE",
+     "clients abort the transaction after it, as after other errors"},
     {"kafka", "throttle times", "they only pace the client"},
     {"mongodb", "the error labels of retryable writes and transactions", "they need a replica set"},
+    {"http",
+     "redirects with 301, 302 or 303",
+     "they come from a wrong address, and not from a fault"},
     {"all", "failed name look-ups and invalid certificates", "only the connection fails"},
 };
 

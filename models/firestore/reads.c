@@ -53,7 +53,12 @@ bool fs_handle_batch_get_documents(struct firestore *model, const void *payload)
             &(struct firestore_batch_get_documents_response){.transaction = view.new_transaction});
     }
     struct tree seen = {0};
-    const struct freedom freedom = freedom_draw(&model->env, request->documents.count);
+    uint32_t found = 0;
+    for (uint32_t i = 0; i < request->documents.count; i++) {
+        found += fs_find(model, request->documents.items[i], view.time) != NULL;
+    }
+    const struct freedom freedom =
+        freedom_draw_look_up(&model->env, request->documents.count, found);
     for (uint32_t i = 0; i < freedom.count; i++) {
         const struct bytes name = request->documents.items[freedom_index(freedom, i)];
         if (tree_find(&seen, name) != NULL) {

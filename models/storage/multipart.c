@@ -138,7 +138,7 @@ flaw_of(struct storage *state, struct s3_upload *upload, struct port_list list)
     return flaw;
 }
 
-/* A refused upload stays open. */
+/* A refused upload stays open, but after a conflict the client must begin another. */
 static void complete(struct storage *state,
                      struct s3_upload **link,
                      const struct model_request *request,
@@ -180,6 +180,9 @@ static void complete(struct storage *state,
     if (stored != NULL) {
         end(state, link);
         model_reply(replies, PORT_OK, stored);
+    } else if (replies->items[replies->count - 1].status.causes[0].reason ==
+               S3_CONDITIONAL_CONFLICT) {
+        end(state, link);
     }
 }
 

@@ -24,6 +24,7 @@ enum s3_reason {
     S3_INVALID_PART,
     S3_INVALID_PART_ORDER,
     S3_ENTITY_TOO_SMALL,
+    S3_CONDITIONAL_CONFLICT,
 };
 
 /* Whether a bucket, object or upload is one of S3. */

@@ -15,6 +15,7 @@
 #include "models/clause_probe.h"
 #include "models/storage/state.h"
 #include "models/values/crc32c.h"
+#include "sim/core/link/failure.h"
 #include "sim/core/reading.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/format.h"
@@ -329,6 +330,12 @@ static bool may_finish(struct storage *state,
         CLAUSE_APPLIES("S3-01");
         storage_refuse(
             state, request, live == 0 ? PORT_NOT_FOUND : PORT_FAILED_PRECONDITION, replies);
+        return false;
+    }
+    if (condition_or_null != NULL && is_in_s3(state, resource) &&
+        failure_draw(state->env.world, AT_CONDITION) != NULL) {
+        storage_refuse(state, request, PORT_ABORTED, replies);
+        replies->items[replies->count - 1].status.causes[0].reason = S3_CONDITIONAL_CONFLICT;
         return false;
     }
     if (condition_or_null != NULL && *condition_or_null != live) {
@@ -807,8 +814,11 @@ static void delete_objects(struct storage *state,
     const void **items = SCRATCH_NEW(&state->scratch, const void *, requests.count);
     struct storage_delete_objects_response *response =
         scratch_take(&state->scratch, sizeof(*response));
+    const struct failure *failure = failure_draw(state->env.world, AT_ITEMS);
     for (uint32_t i = 0; i < requests.count; i++) {
-        results[i].code = delete_one(state, requests.items[i], request);
+        results[i].code = failure != NULL && i == requests.count / 2
+                              ? failure->code
+                              : delete_one(state, requests.items[i], request);
         items[i] = &results[i];
     }
     response->results = (struct port_list){items, requests.count};

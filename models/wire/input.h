@@ -50,7 +50,7 @@ struct input {
     uint64_t number;
     struct bytes data;
     struct peer *peer_or_null; /* OPEN, HTTP, KAFKA; not recorded */
-    bool has_expired_token;    /* OPEN, HTTP; only a hosted sink's tokens expire */
+    bool has_expired_token;    /* OPEN, HTTP; tokens expire only in virtual time */
 };
 
 #endif

@@ -11,6 +11,13 @@
 /* The method of the request that stands for an e-mail. */
 #define MAIL_METHOD "MAIL"
 
+/* The method of one that stands for a command before the data, and its targets. Its status is SMTP's reply. */
+#define MAIL_COMMAND_METHOD "SMTP"
+#define MAIL_SENDER         "sender"
+#define MAIL_RECIPIENT      "recipient"
+#define MAIL_ACCEPTED       250u
+#define MAIL_CLOSING        421u
+
 /* A JSON object with "to", "from", "subject", and "parts", the list of its decoded bodies. The date, the id
  * and the boundaries are left out, because they differ each time. Lines of `content` end with a newline. */
 struct bytes mail_as_json(struct text_pool *texts, struct bytes recipients, struct bytes content);

@@ -19,6 +19,7 @@ struct responder_request {
     /* For a response that comes later. The call may be cancelled until then, as any other. */
     struct peer *peer;
     uint64_t call;
+    bool has_expired_token;
 };
 
 /* The data of an INPUT_REFUSED for a connection whose first bytes are of no known protocol. */

@@ -22,10 +22,20 @@ static struct http_response granted(struct text_pool *texts, const char *token, 
                                   .body = bytes_of_text(body)};
 }
 
+static struct http_response dated(struct text_pool *texts, nanos now, uint32_t lifetime_s)
+{
+    const uint64_t until_s = now / NANOS_PER_S + lifetime_s;
+    return granted(texts, text_format(texts, DATED_TOKEN "%" PRIu64, until_s), lifetime_s);
+}
+
 struct http_response token_issue_at(struct text_pool *texts, nanos now)
 {
-    const uint64_t until_s = now / NANOS_PER_S + LIFETIME_S;
-    return granted(texts, text_format(texts, DATED_TOKEN "%" PRIu64, until_s), LIFETIME_S);
+    return dated(texts, now, LIFETIME_S);
+}
+
+struct http_response token_issue_expiring(struct text_pool *texts, nanos now)
+{
+    return dated(texts, now, 1);
 }
 
 struct http_response

@@ -15,6 +15,9 @@ token_issue(struct text_pool *texts, const struct edge_watcher *watcher_or_null,
 /* A response with a token that lasts an hour from this time of the run. */
 struct http_response token_issue_at(struct text_pool *texts, nanos now);
 
+/* The same with one that lasts a second. */
+struct http_response token_issue_expiring(struct text_pool *texts, nanos now);
+
 /* Whether the value of an Authorization header has a token of ours that has expired. */
 bool token_has_expired(struct bytes authorization,
                        const struct edge_watcher *watcher_or_null,

@@ -152,7 +152,8 @@ static void risk_commit(struct attempt *attempt)
 static struct injection draw(struct attempt *attempt)
 {
     const struct exchange *exchange = &attempt->dialogue->exchange;
-    const struct failure *failure = failure_draw(attempt->target->env.world, exchange->place);
+    const struct failure *failure =
+        failure_draw(attempt->target->env.world, exchange->place | attempt->further_places);
     if (failure != NULL) {
         return inject(attempt, failure);
     }
@@ -175,7 +176,8 @@ static void enter(const struct attempt *attempt)
                                       .name = attempt->dialogue->exchange.call,
                                       .request = attempt->origin->request,
                                       .service = narrow_u16(env->service),
-                                      .sender = attempt->origin->sender};
+                                      .sender = attempt->origin->sender,
+                                      .connection = attempt->origin->stream};
     failure_enter(env->world, &call);
 }
 

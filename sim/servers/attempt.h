@@ -13,6 +13,7 @@ struct attempt {
     const struct model_request *origin;
     struct bytes request; /* the client's */
     bool may_kill;
+    uint32_t further_places; /* enum failure_place, beyond what its protocol can tell */
     /* set while it waits */
     bool is_cancelled;
     bool is_lock_timeout; /* rather than the statement's */
@@ -24,9 +25,9 @@ struct attempt {
     bool ends_session; /* after its response */
     bool kills_before;
     bool kills_after;
+    const struct failure *failure_or_null;
     /* private */
     struct item_list items; /* only if one of them fails */
-    const struct failure *failure_or_null;
 };
 
 /* Classify the request and draw its faults. Returns what the server gets. */

@@ -1,4 +1,5 @@
 /* MySQL or MariaDB, for the service `mysql`. Each runs without accounts, on a Unix socket. */
+#include "sim/os/files.h"
 #include "sim/os/words.h"
 #include "sim/servers/mariadb_tables.h"
 #include "sim/servers/mysql_client.h"
@@ -148,6 +149,41 @@ static void end_session(struct server_pool *server, struct channel *channel)
     if (channel->dialogue.session != 0) {
         mysql_await_end(server, channel->dialogue.session, is_busy);
     }
+}
+
+/* Stored routines need the system tables. mariadb-install-db would make them, but it also changes the modes
+ * of installed files. So this runs its script, which lies beside the character sets. */
+static void create_system_tables(struct server_pool *server, struct text_pool *pool)
+{
+    struct mysql_result charsets = mysql_select(server, pool, "SELECT @@character_sets_dir");
+    const char *folder = mysql_next_row(&charsets) ? text_copy(pool, charsets.cells[0]) : "";
+    struct bytes script = {0};
+    if (file_read(pool, text_format(pool, "%s../mariadb_system_tables.sql", folder), &script) !=
+            ERR_OK &&
+        file_read(pool, text_format(pool, "%s../mysql_system_tables.sql", folder), &script) !=
+            ERR_OK) {
+        server_fail(server, "MariaDB has no script of its system tables beside %s", folder);
+    }
+    if (mysql_try(server,
+                  text_format(pool,
+                              "SET enforce_storage_engine = NULL; CREATE DATABASE mysql; USE "
+                              "mysql; %s\nFLUSH TABLES",
+                              text_copy(pool, script))) != 0) {
+        mysql_fail(server, "the script of its system tables");
+    }
+    mysql_renew_session(server);
+}
+
+static bool mariadb_log_in(struct server_pool *server)
+{
+    struct text_pool pool = {0};
+    const bool is_ready = mysql_log_in(server);
+    if (is_ready && !server->is_external &&
+        !has_row(server, &pool, "SHOW DATABASES LIKE 'mysql'")) {
+        create_system_tables(server, &pool);
+    }
+    text_pool_fini(&pool);
+    return is_ready;
 }
 
 static const char *hex_of(struct text_pool *pool, struct bytes data)
@@ -378,9 +414,8 @@ static enum server_reading read_rows(struct server_pool *server,
                     "without a service",                                                           \
     .socket_or_null = "socket", .schemes_or_null = "mysql mariadb", .default_port = 3306,          \
     .process = {.stop_signal = SIGKILL}, .survives_kill = true,                                    \
-    .lock_timeout = INNODB_LOCK_WAIT_TIMEOUT, .log_in = mysql_log_in,                              \
-    .log_out_or_null = mysql_log_out, .reset = reset, .read = read_rows,                           \
-    .list_prepared = list_prepared, .is_blocked = is_blocked,                                      \
+    .lock_timeout = INNODB_LOCK_WAIT_TIMEOUT, .log_out_or_null = mysql_log_out, .reset = reset,    \
+    .read = read_rows, .list_prepared = list_prepared, .is_blocked = is_blocked,                   \
     .cancel_statement = cancel_statement, .end_session = end_session, .claim = claim,              \
     .vacate = vacate, .dump = mysql_dump, .scan = mariadb_scan,                                    \
     .reject_texts = mariadb_reject_texts, .see_request = mariadb_see_request
@@ -390,6 +425,7 @@ const struct server_kind server_mariadb = {
     .program = "mariadbd",
     .create_words_or_null = mariadb_create_words,
     .start_words = mariadb_start_words,
+    .log_in = mariadb_log_in,
     EITHER_SERVER,
 };
 
@@ -398,5 +434,6 @@ const struct server_kind server_mysql = {
     .program = "mysqld",
     .create_words_or_null = mysql_create_words,
     .start_words = mysql_start_words,
+    .log_in = mysql_log_in,
     EITHER_SERVER,
 };

@@ -126,7 +126,8 @@ const char *mysql_dump(struct server_pool *server, struct text_pool *pool)
         server_fail(server, "it needs %s, which `apt-get install mariadb-client` installs", name);
         return "";
     }
-    const char *const options[] = {"--skip-comments", "--hex-blob", server->database, NULL};
+    const char *const options[] = {
+        "--skip-comments", "--hex-blob", "--routines", server->database, NULL};
     return scripts_dump(
         server, pool, server_join_words(pool, mysql_tool_words(server, pool, tool), options));
 }

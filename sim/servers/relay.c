@@ -361,7 +361,13 @@ static void start_request(struct relay *relay,
         attempt->request = server->kind->ask_settings(
             server, &attempt->texts, &session->channel, request, &session->output);
     }
+    if (server->kind->places_of != NULL) {
+        attempt->further_places = server->kind->places_of(server, request);
+    }
     const struct injection sent = attempt_start(attempt);
+    if (attempt->failure_or_null != NULL && server->kind->see_failure != NULL) {
+        server->kind->see_failure(server, request, attempt->failure_or_null);
+    }
     session->is_over |= attempt->is_lost;
     if (attempt->kills_before) {
         kill_server(relay, session, progress);

@@ -13,6 +13,7 @@
 #define SERVER_DATABASE    "sinkproof"
 #define SERVER_REJECTION   "sinkproof_rejects" /* is in the error for a rejected row */
 
+struct failure;
 struct mirror;
 struct mongodb_values;
 struct server_pool;
@@ -160,6 +161,11 @@ struct server_kind {
     struct bytes (*handle)(struct server_pool *server,
                            struct text_pool *pool,
                            struct bytes request);
+    /* With `handle`: further places (enum failure_place) of a request; and see a failure that it has met. */
+    uint32_t (*places_of)(const struct server_pool *server, struct bytes request);
+    void (*see_failure)(struct server_pool *server,
+                        struct bytes request,
+                        const struct failure *failure);
 };
 
 extern const struct server_kind server_elasticsearch;

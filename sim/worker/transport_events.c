@@ -41,7 +41,10 @@ static void pass_request(struct worker_history *history,
 {
     request->call = pass_number(history, request->call);
     request->is_https = pass_number(history, request->is_https) != 0;
-    request->has_metadata_flavor = pass_number(history, request->has_metadata_flavor) != 0;
+    const uint64_t flags =
+        pass_number(history, request->has_metadata_flavor + 2u * request->has_expired_token);
+    request->has_metadata_flavor = (flags & 1) != 0;
+    request->has_expired_token = (flags & 2) != 0;
     request->method = pass_text(history, texts, request->method);
     request->authority = pass_text(history, texts, request->authority);
     request->target = pass_text(history, texts, request->target);

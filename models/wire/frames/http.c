@@ -11,6 +11,10 @@
 
 #define HEAD_MAX ((size_t)64 << 10)
 
+#define GRAPHQL_ERRORS                                                                             \
+    "{\"data\":null,\"errors\":[{\"message\":\"Internal server error\","                           \
+    "\"extensions\":{\"code\":\"INTERNAL_SERVER_ERROR\"}}]}"
+
 enum phase {
     PHASE_HEAD = 0,
     PHASE_BODY,
@@ -356,7 +360,21 @@ static struct bytes fail(struct text_pool *pool,
 {
     (void)dialogue;
     (void)response;
-    return http1_failure(pool, request, failure, BYTES_LITERAL(""));
+    if (failure->shape == SHAPE_RESPONSE) {
+        const struct bytes errors =
+            http1_failure(pool, request, failure, BYTES_LITERAL(GRAPHQL_ERRORS));
+        return http1_with_headers(pool, errors, HTTP_WHY_HEADER ": the response has errors\r\n");
+    }
+    const struct bytes whole = http1_failure(pool, request, failure, BYTES_LITERAL(""));
+    if (failure->calls == NULL || strcmp(failure->calls, "gRPC") != 0) {
+        return whole;
+    }
+    return http1_with_headers(pool,
+                              whole,
+                              text_format(pool,
+                                          HTTP_GRPC_HEADER ": %d\r\n" HTTP_WHY_HEADER ": %s\r\n",
+                                          failure->code,
+                                          failure->seen));
 }
 
 static struct item_list items_of(struct text_pool *pool, struct bytes request)

@@ -16,6 +16,9 @@
 /* A response of that API may say why it is an error, or which items have failed or were rejected. */
 #define HTTP_WHY_HEADER "Sinkproof-Why"
 
+/* The code of a gRPC call, where it does not follow from the status. */
+#define HTTP_GRPC_HEADER "Grpc-Status"
+
 /* Word 0 or 1 of the first line: a request's method and target, or a response's version and status. */
 struct bytes http1_word(struct bytes message, uint32_t index);
 

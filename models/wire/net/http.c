@@ -192,6 +192,13 @@ static bool is_tunnelled(const struct exchange *exchange)
     return address.ss_family == AF_UNIX;
 }
 
+static bool has_expired_token(const struct exchange *exchange)
+{
+    const struct edge *edge = exchange->http->edge;
+    return token_has_expired(
+        bytes_of_text(header(exchange, "Authorization", "")), edge->watcher_or_null, edge->context);
+}
+
 /* False if the request is for a model. */
 static bool send_fixed_response(struct exchange *exchange, const char *verb)
 {
@@ -214,7 +221,8 @@ static bool send_fixed_response(struct exchange *exchange, const char *verb)
             is_tunnelled(exchange),
             strcmp(header(exchange, "Metadata-Flavor", ""), "Google") == 0,
             &exchange->peer,
-            edge->call_count + 1};
+            edge->call_count + 1,
+            has_expired_token(exchange)};
         edge->responder_or_null(edge->context, request, &texts, &response);
     }
     if (response.status == RESPONDER_LATER) {
@@ -318,7 +326,6 @@ static void forward(struct exchange *exchange, const char *verb)
     } else if (asks_for_token(exchange, verb)) {
         send_token(exchange);
     } else {
-        const struct bytes token = bytes_of_text(header(exchange, "Authorization", ""));
         exchange->call = ++edge->call_count;
         struct sockaddr_in client;
         memcpy(&client,
@@ -332,8 +339,7 @@ static void forward(struct exchange *exchange, const char *verb)
                                   .call = exchange->call,
                                   .data = buffer_bytes(&data),
                                   .peer_or_null = &exchange->peer,
-                                  .has_expired_token = token_has_expired(
-                                      token, edge->watcher_or_null, edge->context)});
+                                  .has_expired_token = has_expired_token(exchange)});
         edge->http_client_port = 0;
     }
     buffer_fini(&data);

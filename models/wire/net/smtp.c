@@ -75,6 +75,32 @@ static void submit(struct smtp *smtp)
     text_pool_fini(&texts);
 }
 
+/* Replies to the command. */
+static bool is_accepted(struct smtp *smtp, const char *step)
+{
+    struct text_pool texts = {0};
+    struct http_response response = {0};
+    const struct responder_request request = {
+        .method = MAIL_COMMAND_METHOD, .authority = "smtp", .target = step};
+    smtp->edge->responder_or_null(smtp->edge->context, request, &texts, &response);
+    const bool is = response.status < 400;
+    reply(smtp,
+          response.status == MAIL_CLOSING ? STATE_OVER : STATE_COMMAND,
+          is ? "250 OK"
+             : text_format(&texts, "%u 4.3.0 try again later", (unsigned)response.status));
+    text_pool_fini(&texts);
+    return is;
+}
+
+static void take_recipient(struct smtp *smtp, struct bytes line)
+{
+    if (is_accepted(smtp, MAIL_RECIPIENT)) {
+        (void)words_split(&line, '<');
+        buffer_append(&smtp->recipients, bytes_of_text(smtp->recipients.size == 0 ? "" : ","));
+        buffer_append(&smtp->recipients, words_split(&line, '>'));
+    }
+}
+
 static void take_content(struct smtp *smtp, struct bytes line)
 {
     if (words_equal(line, ".")) {
@@ -118,14 +144,14 @@ static void take_command(struct smtp *smtp, struct bytes line)
         reply(smtp, STATE_UPGRADING, "220 2.0.0 ready");
     } else if (is_command(line, "auth ")) {
         take_login(smtp, line);
-    } else if (is_command(line, "mail ") || is_command(line, "rset") || is_command(line, "helo")) {
+    } else if (is_command(line, "mail ")) {
+        smtp->recipients.size = 0;
+        (void)is_accepted(smtp, MAIL_SENDER);
+    } else if (is_command(line, "rset") || is_command(line, "helo")) {
         smtp->recipients.size = 0;
         reply(smtp, STATE_COMMAND, "250 OK");
     } else if (is_command(line, "rcpt ")) {
-        (void)words_split(&line, '<');
-        buffer_append(&smtp->recipients, bytes_of_text(smtp->recipients.size == 0 ? "" : ","));
-        buffer_append(&smtp->recipients, words_split(&line, '>'));
-        reply(smtp, STATE_COMMAND, "250 OK");
+        take_recipient(smtp, line);
     } else if (is_command(line, "data")) {
         const bool has_any = smtp->recipients.size > 0;
         reply(smtp,

@@ -1,5 +1,6 @@
 /* The server's side of SMTP (RFC 5321), with STARTTLS (RFC 3207) and AUTH (RFC 4954). It accepts every
- * login, sender and recipient, and gives each message to the responder as the request "MAIL /mail". */
+ * login. It asks the responder about each sender and recipient, and gives it each message as the request
+ * "MAIL /mail". */
 #ifndef MODELS_WIRE_NET_SMTP_H
 #define MODELS_WIRE_NET_SMTP_H
 

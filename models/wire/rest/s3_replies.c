@@ -41,14 +41,15 @@ struct http_response s3_error(struct text_pool *scratch, const char *code)
     static const struct {
         uint32_t status;
         const char *codes;
-    } statuses[] = {{403, "AccessDenied"},
-                    {404, "NoSuchKey NoSuchBucket NoSuchUpload"},
-                    {409, "BucketAlreadyOwnedByYou BucketNotEmpty OperationAborted"},
-                    {412, "PreconditionFailed"},
-                    {416, "InvalidRange"},
-                    {500, "InternalError"},
-                    {501, "NotImplemented"},
-                    {503, "ServiceUnavailable SlowDown"}};
+    } statuses[] = {
+        {403, "AccessDenied"},
+        {404, "NoSuchKey NoSuchBucket NoSuchUpload"},
+        {409, "BucketAlreadyOwnedByYou BucketNotEmpty ConditionalRequestConflict OperationAborted"},
+        {412, "PreconditionFailed"},
+        {416, "InvalidRange"},
+        {500, "InternalError"},
+        {501, "NotImplemented"},
+        {503, "ServiceUnavailable SlowDown"}};
     uint32_t status = HTTP_BAD_REQUEST;
     for (size_t i = 0; i < ARRAY_COUNT(statuses); i++) {
         status =
@@ -67,7 +68,8 @@ static const char *error_of(const struct reply *reply, uint32_t code, uint16_t r
     static const char *const reasons[] = {[S3_NO_SUCH_UPLOAD] = "NoSuchUpload",
                                           [S3_INVALID_PART] = "InvalidPart",
                                           [S3_INVALID_PART_ORDER] = "InvalidPartOrder",
-                                          [S3_ENTITY_TOO_SMALL] = "EntityTooSmall"};
+                                          [S3_ENTITY_TOO_SMALL] = "EntityTooSmall",
+                                          [S3_CONDITIONAL_CONFLICT] = "ConditionalRequestConflict"};
     static const char *const codes[PORT_CODE_COUNT] = {
         [PORT_INVALID_ARGUMENT] = "InvalidRequest",
         [PORT_NOT_FOUND] = "NoSuchBucket",
@@ -208,6 +210,26 @@ static struct http_response download(struct reply *reply,
                                                          : response;
 }
 
+/* A listing repeats where it was asked to begin. */
+static void put_positions(struct reply *reply)
+{
+    struct text_pool *scratch = reply->scratch;
+    const struct http_request *request = reply->request;
+    if (!s3_has_parameter(request, "list-type")) {
+        put_name(reply, "Marker", http_parameter(scratch, request->query, "marker"));
+        return;
+    }
+    if (s3_has_parameter(request, "start-after")) {
+        put_name(reply, "StartAfter", http_parameter(scratch, request->query, "start-after"));
+    }
+    if (s3_has_parameter(request, "continuation-token")) { /* which is valid Base64 */
+        put_element(
+            reply,
+            "ContinuationToken",
+            text_copy(scratch, http_parameter(scratch, request->query, "continuation-token")));
+    }
+}
+
 static struct http_response listing(struct reply *reply,
                                     const struct storage_list_objects_response *page)
 {
@@ -223,6 +245,7 @@ static struct http_response listing(struct reply *reply,
     if (list->delimiter.size > 0) {
         put_name(reply, "Delimiter", list->delimiter);
     }
+    put_positions(reply);
     put_element(
         reply, "MaxKeys", has_size ? text_format(scratch, "%" PRIu32, list->page_size) : "1000");
     put_element(reply,
@@ -323,7 +346,10 @@ struct http_response s3_reply(struct text_pool *scratch,
     /* S3 does not say whether there was anything to delete. */
     const bool deletes_nothing = code == PORT_NOT_FOUND && request->if_match.size == 0 &&
                                  reply.call.method == &storage_delete_object_method;
-    return code == PORT_OK || deletes_nothing
+    /* Only us-east-1 lets an owner create a bucket again, and only there does the request name no region. */
+    const bool creates_again = code == PORT_ALREADY_EXISTS && request->body.size == 0 &&
+                               reply.call.method == &storage_create_bucket_method;
+    return code == PORT_OK || deletes_nothing || creates_again
                ? success(&reply, answer->payload)
                : s3_error(scratch, error_of(&reply, code, answer->status.causes[0].reason));
 }

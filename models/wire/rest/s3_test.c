@@ -143,6 +143,32 @@ static void names_and_bodies_keep_their_bytes(void **state)
     run(steps, ARRAY_COUNT(steps));
 }
 
+static void only_us_east_1_creates_a_bucket_again(void **state)
+{
+    (void)state;
+    static const struct step steps[] = {
+        {"PUT", "/shop", "", "", "200"},
+        {"PUT", "/shop", "", "", "200"},
+        {"PUT", "/shop", "", "<CreateBucketConfiguration/>", "BucketAlreadyOwnedByYou"},
+    };
+    run(steps, ARRAY_COUNT(steps));
+}
+
+static void a_listing_repeats_where_it_begins(void **state)
+{
+    (void)state;
+    static const struct step steps[] = {
+        {"GET", "/shop?marker=a", "", "", "<Marker>a<"},
+        {"GET", "/shop?list-type=2&start-after=a", "", "", "<StartAfter>a<"},
+        {"GET",
+         "/shop?list-type=2&continuation-token=YQ%3D%3D",
+         "",
+         "",
+         "<ContinuationToken>YQ==<"},
+    };
+    run(steps, ARRAY_COUNT(steps));
+}
+
 static void a_bucket_may_be_in_the_host_and_a_signature_in_the_query(void **state)
 {
     (void)state;
@@ -202,5 +228,7 @@ TEST_MAIN(s3,
           TEST_CLAUSES("S3-01 S3-02", a_write_may_be_on_condition_of_the_content),
           TEST_CLAUSES("S3-03 S3-04 S3-05", an_upload_appears_when_it_is_completed),
           TEST(names_and_bodies_keep_their_bytes),
+          TEST(only_us_east_1_creates_a_bucket_again),
+          TEST(a_listing_repeats_where_it_begins),
           TEST(a_bucket_may_be_in_the_host_and_a_signature_in_the_query),
           TEST(any_request_gets_a_response_or_is_not_served))

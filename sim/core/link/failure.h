@@ -13,7 +13,8 @@
 
 #include "sim/core/model.h"
 
-/* A lasting failure hits the same call until the job fails, or for this long, or this often. */
+/* A lasting failure without an owner hits the same call until the job fails, or for this long, or this
+ * often. */
 #define FAILURE_LASTING_TIME  MINUTES(20)
 #define FAILURE_LASTING_CALLS 200u
 
@@ -64,6 +65,19 @@ enum failure_place {
     AT_TOKEN = 1 << 15,
     /* By a model or the relay, for a result whose order the request leaves open. */
     AT_UNORDERED = 1 << 16,
+    AT_MIXED = 1 << 17,     /* for a look-up of several keys, of which only some exist */
+    AT_CONDITION = 1 << 18, /* for a write that has a precondition */
+    AT_REPEAT = 1 << 19,    /* for a request whose response an earlier one may change */
+    AT_GRAPHQL = 1 << 20,
+};
+
+/* What a failure clings to. Such a failure outlasts the end of all other faults, and is over only when the
+ * client replaces its owner. A credential is one too, but it expires without a draw; see failure_wire. */
+enum failure_owner : uint8_t {
+    OWNER_NONE = 0,
+    OWNER_CONNECTION, /* an error hits all connections that were open when it began */
+    OWNER_STREAM,     /* its connection still answers pings */
+    OWNER_RESOURCE,   /* an error hits each request that finds its resource in the same state */
 };
 
 enum failure_trait {
@@ -75,6 +89,7 @@ enum failure_trait {
     FAILURE_ROLLS_BACK = 1 << 5, /* the whole transaction, where others undo one statement */
     FAILURE_ASSUMED = 1 << 6,    /* its source allows it, but does not state it for this call */
     FAILURE_ON_REQUEST = 1 << 7, /* few users can meet it, so only a tape or script injects it */
+    FAILURE_UNSEEDED = 1 << 8,   /* its cells show all that it can, so seeds leave it out */
 };
 
 struct failure {
@@ -83,12 +98,12 @@ struct failure {
     uint8_t shape;    /* enum failure_shape */
     uint8_t effect;   /* enum failure_effect */
     uint8_t code;     /* the nearest enum port_code */
-    uint8_t traits;   /* enum failure_trait */
+    uint16_t traits;  /* enum failure_trait */
     uint32_t places;  /* enum failure_place: any of these */
     uint16_t needs;   /* and all of these */
     uint16_t number;  /* HTTP status, or the protocol's error number; 0: what `code` maps to */
     const char *source;
-    bool answers_pings; /* of SHAPE_DEAD: only the call is stuck, and not its connection */
+    enum failure_owner owner;
     /* The following may be NULL. */
     const char *calls; /* separated by spaces; NULL: all */
     const char *word;  /* reason, SQLSTATE or type */
@@ -143,7 +158,8 @@ struct failure_call {
     uint32_t request; /* 0 for a connection or a token */
     uint16_t service;
     lane sender;
-    uint8_t resource; /* enum failure_resource */
+    uint8_t resource;    /* enum failure_resource */
+    uint64_t connection; /* the number of its stream; 0: it has none */
 };
 
 /* A draw in progress. */
@@ -190,7 +206,8 @@ bool failure_is_lasting(const struct journal_entry *entry);
 /* While the link delivers a response: the failure that its transport must show, or NULL. */
 const struct failure *failure_delivered(const struct world *world);
 
-/* For a model: draw whether the request that it handles fails at a place, and journal it. */
+/* For a model: draw whether the request that it handles fails at a place, and journal it. A failure with
+ * an owner is journaled only once, since its further errors are the client's doing. */
 const struct failure *failure_draw(struct world *world, uint32_t place);
 
 /* For the host of a real client: draw whether a step before its requests fails, and journal it. The

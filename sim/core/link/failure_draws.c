@@ -141,6 +141,32 @@ meets_lasting(struct link *link, const struct failure_call *call, struct selecti
     return true;
 }
 
+/* --- errors that have an owner ----------------------------------------------------------------- */
+
+static uint32_t start_owned(struct link *link, uint32_t tag)
+{
+    struct link_owned *owned = arena_take(link->world->arena, sizeof(*owned));
+    *owned = (struct link_owned){link->failures.owned_or_null, tag, link->streams_opened};
+    link->failures.owned_or_null = owned;
+    return TAG_LASTING | tag;
+}
+
+static const struct failure *
+owned_or_null(const struct link *link, const struct failure_call *call, uint32_t place)
+{
+    for (auto at = link->failures.owned_or_null; at != NULL; at = at->next_or_null) {
+        const struct failure *failure = failure_of(link, at->tag);
+        const uint32_t mask =
+            failure_mask(catalogue_of(link), table_of(link, at->tag), call, place);
+        const bool is_replaced =
+            failure->owner == OWNER_CONNECTION && call->connection > at->last_connection;
+        if ((mask >> at->tag % CHOICE_MENU_MAX & 1) != 0 && !is_replaced) {
+            return failure;
+        }
+    }
+    return NULL;
+}
+
 /* --- draws ------------------------------------------------------------------------------------- */
 
 static uint32_t pick(struct link *link, struct failure_offer offer, uint32_t mask)
@@ -243,6 +269,7 @@ struct failure_call link_failure_call(const struct link *link, const struct link
         .service = call->service,
         .sender = call->lane,
         .resource = call->resource,
+        .connection = call->stream_or_null == NULL ? 0 : call->stream_or_null->number,
     };
 }
 
@@ -492,7 +519,14 @@ const struct failure *failure_draw(struct world *world, uint32_t place)
         return NULL;
     }
     settle_note(link);
-    const uint32_t tag = draw(link, &link->failures.handled, (struct selection){.place = place});
+    const struct failure *owned = owned_or_null(link, &link->failures.handled, place);
+    if (owned != NULL) {
+        return owned;
+    }
+    uint32_t tag = draw(link, &link->failures.handled, (struct selection){.place = place});
+    if (tag != 0 && failure_of(link, tag)->owner != OWNER_NONE) {
+        tag = start_owned(link, tag);
+    }
     link->failures.tag = tag;
     link->failures.owes_note = tag != 0;
     settle_note(link);

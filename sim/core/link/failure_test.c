@@ -3,6 +3,7 @@
  */
 #include "sim/core/link/failure.h"
 
+#include "sim/core/link/link_internal.h"
 #include "sim/core/link/link_testkit.h"
 #include "sinks/base/test.h"
 
@@ -121,9 +122,51 @@ static void an_observed_outcome_is_not_drawn_under_the_documented_profile(void *
     }
 }
 
+static bool fails_on(struct toy *toy, uint64_t connection, uint32_t place)
+{
+    failure_enter(toy->world,
+                  &(struct failure_call){.destination = "toy",
+                                         .name = "Add",
+                                         .sender = lane_make(LANE_WRITER, 0),
+                                         .connection = connection});
+    const bool fails = failure_draw(toy->world, place) != NULL;
+    failure_leave(toy->world);
+    return fails;
+}
+
+static void an_error_with_an_owner_lasts_until_that_is_replaced(void **state)
+{
+    (void)state;
+    for (uint32_t is_resource = 0; is_resource <= 1; is_resource++) {
+        const struct failure entry = {.name = "refused",
+                                      .places = AT_WRITE,
+                                      .owner = is_resource ? OWNER_RESOURCE : OWNER_CONNECTION};
+        struct failure_table own = table;
+        own.failures = &entry;
+        own.count = 1;
+        const struct failure_catalogue all = {&own, 1, ""};
+        struct toy toy;
+        open_with(&toy, &all, true);
+        toy.world->link->streams_opened = 2;
+        toy_pin(&toy, &own.sites[0], 1, 1);
+        assert_false(fails_on(&toy, 1, AT_WRITE));
+        assert_true(fails_on(&toy, 1, AT_WRITE));
+        assert_true(failure_is_lasting(toy_note(&toy, HOST_INJECTED, 0)));
+        fault_heal(&toy.fault);
+        for (uint32_t i = 0; i <= FAILURE_LASTING_CALLS; i++) {
+            assert_true(fails_on(&toy, 1 + i % 2, AT_WRITE));
+        }
+        assert_false(fails_on(&toy, 1, AT_READ));
+        assert_int_equal(fails_on(&toy, 3, AT_WRITE), is_resource);
+        assert_int_equal(toy.world->kind_counts[HOST_INJECTED], 1);
+        toy_close(&toy);
+    }
+}
+
 TEST_MAIN(failure,
           TEST(an_observed_outcome_is_not_drawn_under_the_documented_profile),
 
+          TEST(an_error_with_an_owner_lasts_until_that_is_replaced),
           TEST(one_choice_fails_one_request),
           TEST(a_lasting_failure_ends_after_its_calls_or_with_the_attempt),
           TEST(naming_the_fault_of_another_site_leaves_the_run_as_it_was))

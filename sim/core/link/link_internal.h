@@ -187,6 +187,13 @@ struct link_lasting {
     nanos since;
 };
 
+/* An error that has an owner. */
+struct link_owned {
+    const struct link_owned *next_or_null;
+    uint32_t tag;
+    uint64_t last_connection; /* that was open when it began */
+};
+
 struct link_silence {
     pool_handle call;
     nanos since;
@@ -198,6 +205,7 @@ struct link_failures {
     struct failure_offer offer;  /* without a table outside a draw */
     struct failure_call handled; /* without a name outside failure_enter */
     struct link_lasting lasting;
+    const struct link_owned *owned_or_null;
     struct link_silence silence;
     struct silence_wait longest_wait;
     lane hit_lane;           /* the last whose request has met a failure, */

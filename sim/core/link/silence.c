@@ -101,7 +101,8 @@ void silence_hear_ping(struct world *world, nanos now)
 {
     struct link *link = world->link;
     struct link_call *call = waiting_call(link);
-    if (call != NULL && (call->place & AT_REST) == 0 && !call->failure_or_null->answers_pings &&
+    if (call != NULL && (call->place & AT_REST) == 0 &&
+        call->failure_or_null->owner == OWNER_CONNECTION &&
         now >= link->failures.silence.since + KEEPALIVE_MIN) {
         reset(link, call, now > world_now(world) ? now : world_now(world));
     }

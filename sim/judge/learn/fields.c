@@ -176,8 +176,12 @@ static enum field_rule
 final_rule(const struct reference *reference, const struct expected_write *write, uint32_t index)
 {
     const struct decoded_field *field = &write->fields[index];
-    if (write->is_deletion || write_is_ignored(reference, write, field->name)) {
+    if (write_is_ignored(reference, write, field->name)) {
         return FIELD_MASKED;
+    }
+    /* What is deleted is not compared, but its name tells two deletions of one message apart. */
+    if (write->is_deletion) {
+        return field_varies(write->rules[index]) ? FIELD_MASKED : FIELD_CONSTANT;
     }
     if (field_varies(write->rules[index])) {
         return write->rules[index];

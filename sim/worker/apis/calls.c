@@ -15,6 +15,9 @@ struct api_call {
     uint64_t id;
     struct peer *client_or_null; /* NULL once it has had its response */
     bool is_relayed;
+    bool has_expired_token;
+    struct bytes url;  /* as the relay gets it, which is without */
+    const char *query; /* this, which is empty or begins with a question mark */
     /* Of gRPC. */
     const char *method_or_null;
     const struct setup_entry *entry_or_null;
@@ -62,6 +65,20 @@ static void close_client(struct api_call *call)
                (struct bytes){0});
 }
 
+/* https://www.rfc-editor.org/rfc/rfc6750#section-3.1 */
+static void refuse_token(struct api_call *call)
+{
+    if (call->method_or_null != NULL) {
+        end_client(
+            call, PORT_UNAUTHENTICATED, BYTES_LITERAL("the token has expired"), (struct bytes){0});
+        return;
+    }
+    end_client(call,
+               service_http_status(PORT_UNAUTHENTICATED),
+               BYTES_LITERAL("{\"error\":\"invalid_token\"}"),
+               BYTES_LITERAL("WWW-Authenticate: Bearer error=\"invalid_token\"\n"));
+}
+
 /* The inverse of https://github.com/googleapis/googleapis/blob/master/google/rpc/code.proto. */
 static enum port_code code_of(uint64_t status)
 {
@@ -86,7 +103,7 @@ static void
 end_grpc(struct api_call *call, struct bytes response, uint64_t status, struct bytes body)
 {
     uint64_t code = 0;
-    const bool is_declared = frame_number(http1_header(response, API_GRPC_HEADER), 10, &code);
+    const bool is_declared = frame_number(http1_header(response, HTTP_GRPC_HEADER), 10, &code);
     code = is_declared ? code : code_of(status);
     if (code == PORT_OK) {
         call->client_or_null->message(call->client_or_null, body);
@@ -95,14 +112,21 @@ end_grpc(struct api_call *call, struct bytes response, uint64_t status, struct b
     end_client(call, (uint32_t)code, code == PORT_OK ? (struct bytes){0} : text, (struct bytes){0});
 }
 
-static struct bytes headers_of(struct text_pool *texts, struct bytes response)
+/* A redirect to the request's own URL must keep its query. */
+static struct bytes headers_of(struct api_call *call, struct bytes response)
 {
+    struct text_pool *texts = &call->texts;
     const char *kept = "";
     struct bytes lines = http1_headers(response);
     for (struct bytes name = {0}, value = {0}; http1_next_header(&lines, &name, &value);) {
         if (!words_equal(name, "Content-Length") && frame_find(name, "Sinkproof-") != 0) {
-            kept = text_format(
-                texts, "%s%s: %s\n", kept, text_copy(texts, name), text_copy(texts, value));
+            const bool leads_back = words_equal(name, "Location") && bytes_equal(value, call->url);
+            kept = text_format(texts,
+                               "%s%s: %s%s\n",
+                               kept,
+                               text_copy(texts, name),
+                               text_copy(texts, value),
+                               leads_back ? call->query : "");
         }
     }
     return bytes_of_text(kept);
@@ -128,18 +152,22 @@ static void on_message(struct peer *relay, struct bytes message)
         end_grpc(call, response, status, body);
     } else {
         call->client_or_null->failure = body.size < size ? PEER_CUT_BODY : PEER_INTACT;
-        end_client(call, (uint32_t)status, body, headers_of(&call->texts, response));
+        end_client(call, (uint32_t)status, body, headers_of(call, response));
     }
 }
 
 static void on_end(struct peer *relay, uint32_t code, struct bytes text, struct bytes details)
 {
-    (void)code;
     (void)text;
     (void)details;
     struct api_call *call = (struct api_call *)relay;
     call->is_relayed = false;
-    if (call->client_or_null != NULL) {
+    if (call->client_or_null == NULL) {
+        return;
+    }
+    if (call->has_expired_token && code == PORT_UNAUTHENTICATED) {
+        refuse_token(call);
+    } else {
         close_client(call);
     }
 }
@@ -155,17 +183,38 @@ static struct api_call *add_call(struct api_calls *calls, uint64_t id, struct pe
     return call;
 }
 
+static struct bytes
+with_conditions(struct text_pool *texts, struct bytes encoded, struct bytes headers)
+{
+    static const char *const names[] = {"If-Match", "If-None-Match"};
+    for (size_t i = 0; i < ARRAY_COUNT(names); i++) {
+        const struct bytes value = http1_header_among(headers, names[i]);
+        if (value.size > 0) {
+            encoded = http1_with_headers(
+                texts,
+                encoded,
+                text_format(texts, "%s: %s\r\n", names[i], text_copy(texts, value)));
+        }
+    }
+    return encoded;
+}
+
 static void relay(struct api_calls *calls, struct api_call *call, const struct api_request *request)
 {
-    const struct relay_request first = {1,
-                                        bytes_of_text(protocol_http.name),
-                                        api_request_encode(&call->texts, request, calls->setup)};
+    struct text_pool *texts = &call->texts;
+    const struct bytes encoded = api_request_encode(texts, request, calls->setup);
+    const struct relay_request first = {
+        1, bytes_of_text(protocol_http.name), with_conditions(texts, encoded, request->headers)};
+    call->url = http1_word(encoded, 1);
+    call->query = text_format(texts, "%s", request->target + strcspn(request->target, "?"));
+    call->has_expired_token |= request->has_expired_token;
     call->is_relayed = true;
     calls->take(calls->context,
                 &(struct input){.kind = INPUT_OPEN,
                                 .call = call->id,
                                 .data = BYTES_LITERAL(RELAY_PATH),
-                                .peer_or_null = &call->relay});
+                                .peer_or_null = &call->relay,
+                                .has_expired_token = call->has_expired_token});
     calls->take(
         calls->context,
         &(struct input){.kind = INPUT_MESSAGE,
@@ -224,6 +273,7 @@ static bool open_grpc(struct api_calls *calls, const struct input *input)
         struct api_call *call = add_call(calls, input->call, input->peer_or_null);
         call->method_or_null = text_copy(&call->texts, bytes_of_text(method));
         call->entry_or_null = entry;
+        call->has_expired_token = input->has_expired_token;
     }
     text_pool_fini(&texts);
     return is_api;

@@ -19,7 +19,6 @@
 #define API_KEY_HEADER   "Sinkproof-Key"
 #define API_ENTRY_HEADER "Sinkproof-Entry" /* the position in the file of --setup, from 1 */
 #define API_ROLE_HEADER  "Sinkproof-Role"
-#define API_GRPC_HEADER  "Grpc-Status" /* of a declared response */
 
 struct api_request {
     const char *method; /* "gRPC", or that of HTTP */
@@ -30,6 +29,7 @@ struct api_request {
     const char *body;     /* a JSON object; see body.h */
     struct bytes content; /* of HTTP: the body as it was sent, but inflated */
     const struct setup_entry *entry_or_null;
+    bool has_expired_token;
 };
 
 /* The numbers are stored in histories. */

@@ -2,7 +2,10 @@
 
 #include "models/values/json_span.h"
 #include "models/wire/frames/http.h"
+#include "models/wire/mail.h"
+#include "models/wire/tokens.h"
 #include "scenarios/read/workers/markers.h"
+#include "sim/core/link/failure.h"
 #include "sim/core/outputs.h"
 #include "sim/os/words.h"
 #include "sim/worker/apis/announcement.h"
@@ -13,8 +16,8 @@
 
 #include <inttypes.h>
 
-#define KEY_LIFE HOURS(24)
-#define TOKEN    "{\"access_token\":\"sinkproof\",\"token_type\":\"Bearer\",\"expires_in\":3600}"
+#define KEY_LIFE  HOURS(24)
+#define TAG_START "\"sinkproof-"
 
 /* A request in the form of request.h. */
 struct call {
@@ -171,7 +174,7 @@ static struct bytes respond_as_declared(struct text_pool *texts, const struct ca
     const struct setup_entry *entry = call->entry_or_null;
     if (call->is_grpc) {
         const char *header =
-            text_format(texts, API_GRPC_HEADER ": %" PRId32 "\n", entry->response.status);
+            text_format(texts, HTTP_GRPC_HEADER ": %" PRId32 "\n", entry->response.status);
         return respond(texts, declared_status(call), header, entry->content);
     }
     struct bytes path = call->url;
@@ -182,6 +185,19 @@ static struct bytes respond_as_declared(struct text_pool *texts, const struct ca
                    declared_status(call),
                    entry->response.headers,
                    row == 0 ? entry->content : markers_fill(texts, entry->content, row));
+}
+
+/* It follows the content, so it is the same in a run's twin. */
+static const char *tag_of(struct text_pool *texts, const struct stored_call *resource)
+{
+    return text_format(texts, TAG_START "%016" PRIx64 "\"", resource->row_digest);
+}
+
+static const char *tag_header(struct text_pool *texts, const struct stored_call *effect)
+{
+    return effect->url_or_null == NULL || effect->is_deleted
+               ? ""
+               : text_format(texts, "ETag: %s\n", tag_of(texts, effect));
 }
 
 /* The usual response has the request's own fields, and an id. */
@@ -199,7 +215,7 @@ respond_with(struct text_pool *texts, const struct call *call, const struct stor
         body =
             api_body_with(texts, body, "id", text_format(texts, "\"%016" PRIx64 "\"", effect->id));
     }
-    return respond(texts, 200, "", bytes_of_text(call->is_grpc ? "" : body));
+    return respond(texts, 200, tag_header(texts, effect), bytes_of_text(call->is_grpc ? "" : body));
 }
 
 /* --- reads ------------------------------------------------------------------------------------- */
@@ -223,14 +239,15 @@ respond_to_read(struct api_server *server, struct text_pool *texts, const struct
     }
     const struct stored_call *resource = resource_at(server, call->url);
     if (resource != NULL) {
-        return resource->is_deleted ? respond_error(texts, 404, "not_found", "it was deleted")
-                                    : respond(texts, 200, "", bytes_of_text(resource->row));
+        return resource->is_deleted
+                   ? respond_error(texts, 404, "not_found", "it was deleted")
+                   : respond(texts, 200, tag_header(texts, resource), bytes_of_text(resource->row));
     }
     if (has_response(call) || (call->entry_or_null != NULL && call->role != API_GETS_TOKEN)) {
         return respond_as_declared(texts, call);
     }
     if (call->role == API_GETS_TOKEN) {
-        return respond(texts, 200, "", BYTES_LITERAL(TOKEN));
+        return respond(texts, 200, "", token_issue_at(texts, world_now(server->env->world)).body);
     }
     if (call->role != API_READS) {
         return respond(texts, 200, "", bytes_of_text(call->is_grpc ? "" : "{}"));
@@ -269,19 +286,25 @@ static uint64_t id_of(const struct api_server *server, uint64_t row_digest)
     return id;
 }
 
+static uint64_t key_of(const struct call *call)
+{
+    return call->key.size == 0
+               ? 0
+               : digest_fold(digest_bytes(call->table), digest_bytes(call->key)) | 1;
+}
+
 static struct stored_call effect_of(struct api_server *server, const struct call *call)
 {
-    const uint64_t table = digest_bytes(call->table);
-    const uint64_t row_digest = digest_fold(table, digest_bytes(call->row));
-    return (struct stored_call){
-        .table = text_copy(&server->texts, call->table),
-        .key = call->key.size == 0 ? 0 : digest_fold(table, digest_bytes(call->key)) | 1,
-        .row = text_copy(&server->texts, call->row),
-        .row_digest = row_digest,
-        .message = markers_next(&(struct bytes){call->row.data, call->row.size}),
-        .id = id_of(server, row_digest),
-        .version = 1,
-        .at = world_now(server->env->world)};
+    const uint64_t row_digest = digest_fold(digest_bytes(call->table), digest_bytes(call->row));
+    return (struct stored_call){.table = text_copy(&server->texts, call->table),
+                                .key = key_of(call),
+                                .row = text_copy(&server->texts, call->row),
+                                .row_digest = row_digest,
+                                .message =
+                                    markers_next(&(struct bytes){call->row.data, call->row.size}),
+                                .id = id_of(server, row_digest),
+                                .version = 1,
+                                .at = world_now(server->env->world)};
 }
 
 /* Let the call's program respond, if it has one. False if nothing takes effect then. */
@@ -301,22 +324,43 @@ static bool consult(struct api_server *server,
     return answer.row.size > 0;
 }
 
+/* The name of the row that a PUT or DELETE replaces. */
+static const char *resource_name(struct text_pool *texts, const struct call *call)
+{
+    const bool has_key = call->entry_or_null != NULL && call->key.size > 0 &&
+                         call->entry_or_null->response.key_or_null != NULL;
+    const char *url = text_copy(texts, call->url);
+    return has_key ? text_format(texts, "%s#%016" PRIx64, url, digest_bytes(call->key)) : url;
+}
+
+/* https://www.rfc-editor.org/rfc/rfc9110#section-13.1. A tag from a declared response cannot be compared. */
+static bool meets_conditions(struct text_pool *texts,
+                             const struct call *call,
+                             const struct stored_call *known_or_null)
+{
+    const bool exists = known_or_null != NULL && !known_or_null->is_deleted;
+    const struct bytes wanted = http1_header(call->request, "If-Match");
+    if (frame_has(wanted, TAG_START)) {
+        return exists && frame_has(wanted, tag_of(texts, known_or_null));
+    }
+    return !exists || !words_equal(http1_header(call->request, "If-None-Match"), "*");
+}
+
 /* A deletion leaves a row, so that a worker which only deletes can be judged. */
 static struct bytes
 replace(struct api_server *server, struct text_pool *texts, const struct call *call)
 {
     struct stored_call effect = effect_of(server, call);
+    effect.key = 0;
+    effect.url_or_null = resource_name(&server->texts, call);
+    effect.id = digest_bytes(bytes_of_text(effect.url_or_null));
+    struct stored_call *known = resource_at(server, bytes_of_text(effect.url_or_null));
+    if (!meets_conditions(texts, call, known)) {
+        return respond_error(texts, 412, "precondition_failed", "its condition does not hold");
+    }
     if (!consult(server, texts, call, &effect)) {
         return effect.response;
     }
-    const bool has_key = call->entry_or_null != NULL && call->key.size > 0 &&
-                         call->entry_or_null->response.key_or_null != NULL;
-    effect.key = 0;
-    const char *url = text_copy(&server->texts, call->url);
-    effect.url_or_null =
-        has_key ? text_format(&server->texts, "%s#%016" PRIx64, url, digest_bytes(call->key)) : url;
-    effect.id = digest_bytes(bytes_of_text(effect.url_or_null));
-    struct stored_call *known = resource_at(server, bytes_of_text(effect.url_or_null));
     effect.version += known == NULL ? 0 : known->version;
     effect.is_deleted = call->role == API_DELETES;
     if (effect.is_deleted) {
@@ -353,6 +397,28 @@ static struct bytes add(struct api_server *server, struct text_pool *texts, cons
     return respond_with(texts, call, &effect);
 }
 
+/* A server accepts each recipient on its own, so each has a row. */
+static struct bytes
+send_mail(struct api_server *server, struct text_pool *texts, const struct call *call)
+{
+    const struct bytes all = span_raw(span_member(call->row, "to"));
+    if (all.size == 0) {
+        return add(server, texts, call);
+    }
+    const size_t start = (size_t)(all.data - call->row.data);
+    struct bytes response = {0};
+    for (struct bytes rest = all; rest.size > 0;) {
+        struct call one = *call;
+        struct buffer row = {0};
+        buffer_append(&row, (struct bytes){call->row.data, start});
+        buffer_append(&row, words_split(&rest, ','));
+        buffer_append(&row, frame_from(call->row, start + all.size));
+        one.row = frame_keep(texts, &row);
+        response = add(server, texts, &one);
+    }
+    return response;
+}
+
 static struct bytes handle(struct server_pool *pool, struct text_pool *texts, struct bytes request)
 {
     struct api_server *server = pool->context;
@@ -387,8 +453,49 @@ static struct bytes handle(struct server_pool *pool, struct text_pool *texts, st
         return respond_error(
             texts, 400, "invalid_request_error", "the message is rejected for good");
     }
+    if (words_equal(http1_word(request, 0), MAIL_METHOD)) {
+        return send_mail(server, texts, &call);
+    }
     return (call.role == API_REPLACES || call.role == API_DELETES ? replace
                                                                   : add)(server, texts, &call);
+}
+
+/* --- failures ---------------------------------------------------------------------------------- */
+
+/* A program decides by itself what it responds to a repeat. */
+static bool is_repeat(const struct api_server *server, const struct call *call)
+{
+    if (has_program(call)) {
+        return false;
+    }
+    if (call->role != API_DELETES) {
+        return server->running_key != 0 && server->running_key == key_of(call);
+    }
+    struct text_pool texts = {0};
+    const struct stored_call *known =
+        resource_at(server, bytes_of_text(resource_name(&texts, call)));
+    text_pool_fini(&texts);
+    return known != NULL && known->is_deleted;
+}
+
+static uint32_t places_of(const struct server_pool *pool, struct bytes request)
+{
+    const struct call call = call_of(pool->context, request);
+    const bool is_graphql =
+        frame_has(call.url, "graphql") && span_member(call.row, "query").size > 0;
+    return (is_graphql ? AT_GRAPHQL : 0u) | (is_repeat(pool->context, &call) ? AT_REPEAT : 0u);
+}
+
+static void
+see_failure(struct server_pool *pool, struct bytes request, const struct failure *failure)
+{
+    struct api_server *server = pool->context;
+    const struct call call = call_of(server, request);
+    const bool is_given_up =
+        failure->shape == SHAPE_PAGE && failure->code == PORT_DEADLINE_EXCEEDED;
+    if (is_given_up && call.role == API_ADDS_CHECKED) {
+        server->running_key = key_of(&call);
+    }
 }
 
 /* --- runs -------------------------------------------------------------------------------------- */
@@ -425,6 +532,7 @@ static void forget_run(struct api_server *server)
     buffer_fini(&server->effects);
     text_pool_fini(&server->texts);
     server->has_news = false;
+    server->running_key = 0;
 }
 
 void api_server_begin_run(struct api_server *server, const struct model_env *env, nanos wall_shift)
@@ -436,8 +544,12 @@ void api_server_begin_run(struct api_server *server, const struct model_env *env
 
 void api_server_open(struct api_server *server, struct worker *worker)
 {
-    static const struct server_kind kind = {
-        .service = "api", .name = "an API", .protocol = &protocol_http, .handle = handle};
+    static const struct server_kind kind = {.service = "api",
+                                            .name = "an API",
+                                            .protocol = &protocol_http,
+                                            .handle = handle,
+                                            .places_of = places_of,
+                                            .see_failure = see_failure};
     *server = (struct api_server){.pool = {.kind = &kind, .context = server, .lease = -1},
                                   .worker = worker};
 }

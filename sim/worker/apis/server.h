@@ -2,6 +2,7 @@
  *
  *   POST, PATCH, gRPC   add a row, unless their idempotency key was seen within 24 hours
  *   PUT, DELETE         replace the row of their URL, which GET then returns; or of the key that --setup names
+ *   an e-mail           adds a row for each recipient
  *   a look-up           gets the response that --setup declares
  *
  * The rules of keys are Stripe's (https://docs.stripe.com/api/idempotent_requests): a repeat gets the first
@@ -40,6 +41,7 @@ struct api_server {
     nanos wall_shift;
     struct buffer effects;
     bool has_news;
+    uint64_t running_key; /* of a request that a gateway has given up; 0: there is none */
     struct text_pool texts;
 };
 

@@ -3,6 +3,7 @@
 #include "models/wire/frames/http.h"
 #include "models/wire/mail.h"
 #include "models/wire/rest/s3.h"
+#include "models/wire/tokens.h"
 #include "scenarios/read/workers/markers.h"
 #include "sim/guest/shim/google_hosts.h"
 #include "sim/guest/shim/metadata_hosts.h"
@@ -136,7 +137,15 @@ static struct api_request api_request_of(struct text_pool *texts,
         .body = api_body_of_http(
             texts, http1_header_among(request.headers, "content-type"), request.body),
         .content = request.body,
-        .entry_or_null = entry_or_null};
+        .entry_or_null = entry_or_null,
+        .has_expired_token = request.has_expired_token};
+}
+
+static struct http_response of_mail_command(const struct asker *asker, const char *step)
+{
+    const struct failure *failure =
+        asker_draw(asker, strcmp(step, MAIL_SENDER) == 0 ? MAIL_SENDER : MAIL_RECIPIENT);
+    return (struct http_response){.status = failure == NULL ? MAIL_ACCEPTED : failure->number};
 }
 
 struct http_response responses_find(const struct asker *asker,
@@ -145,6 +154,9 @@ struct http_response responses_find(const struct asker *asker,
 {
     struct surroundings *surroundings = asker->surroundings;
     struct text_pool *texts = asker->texts;
+    if (strcmp(request.method, MAIL_COMMAND_METHOD) == 0) {
+        return of_mail_command(asker, request.target);
+    }
     if (strcmp(request.method, MAIL_METHOD) == 0) {
         *call = api_request_of(texts, request, NULL);
         return (struct http_response){0};
@@ -198,6 +210,11 @@ struct http_response responses_find(const struct asker *asker,
             text_format(texts, "%s://%s", request.is_https ? "https" : "http", request.authority));
         return asker_error(asker, PORT_UNIMPLEMENTED, "--setup declares no schema registry here");
     }
-    *call = api_request_of(texts, request, NULL);
+    const struct api_request to_api = api_request_of(texts, request, NULL);
+    if (api_request_role(texts, &to_api) == API_GETS_TOKEN &&
+        asker_draw(asker, "access-token") != NULL) {
+        return token_issue_expiring(texts, asker->now);
+    }
+    *call = to_api;
     return response;
 }

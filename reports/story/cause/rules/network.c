@@ -110,8 +110,9 @@ void network_add_silence(struct analysis *analysis)
             analysis->diagnosis.triggers = failure->name;
             analysis->diagnosis.chain.has[at] = true;
             analysis->diagnosis.why_or_null =
-                failure->answers_pings ? "the server answers pings but ignores the stream, and the "
-                                         "sink waits for its response without a timeout"
+                failure->owner == OWNER_STREAM
+                    ? "the server answers pings but ignores the stream, and the "
+                      "sink waits for its response without a timeout"
                 : run->world->kind_counts[HOST_CHECKPOINT_TRIGGERED] > 0
                     ? "the connection is dead, and the client does not give up; the job stands "
                       "still until its checkpoint timeout (10 min by default), and then restarts"
