@@ -113,9 +113,7 @@ static void add_as(struct lister *lister, struct difference difference, enum dif
 
 static void compare_type(struct lister *lister, struct difference difference)
 {
-    const struct stored_row *row = difference.stored;
-    if (has_other_type(row->values, &difference.field) &&
-        !is_ignored(lister, row, difference.field.name)) {
+    if (has_other_type(difference.stored->values, &difference.field)) {
         add_as(lister, difference, DIFFERENCE_TYPE);
     }
 }

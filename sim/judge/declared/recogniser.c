@@ -367,7 +367,7 @@ content_of(void *context, struct world *world, struct bytes value, uint64_t dige
     for (uint32_t i = 0; i < outcome.pack.count; i++) {
         outcome.rows[i].digest = outcome.rows[i].digest == 0 ? digest : outcome.rows[i].digest;
         const struct wrong_row wrong = outcome.wrong[i];
-        if (wrong.closest != 0 && wrong.fields[0] != '\0') {
+        if (wrong.closest != 0) {
             const struct reading_pack pack = {
                 .closest = wrong.closest,
                 .wrong_fields = world_resource(world, bytes_of_text(wrong.fields))};

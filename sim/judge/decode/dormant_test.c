@@ -59,6 +59,48 @@ static void an_untouched_place_is_known_after_the_run(void **state)
     observed_destroy(untouched);
 }
 
+static void a_place_wakes_with_all_its_changes(void **)
+{
+    struct observed_run *observed = with_large_setup();
+    assert_null(change(observed, OBSERVED_GIVEN_MAX + 1, NULL, 0));
+    assert_null(change(observed, OBSERVED_GIVEN_MAX + 1, NULL, 1));
+    assert_true(observed->woken_or_null->is_gone);
+    assert_non_null(change(observed, 1, "{}", 2)->earlier_or_null);
+    observed_destroy(observed);
+}
+
+/* A model first names a value, and then reports its effect by that name. */
+static void a_value_is_found_by_its_name(void **)
+{
+    const struct stored_form *const forms[] = {&stored_bigquery, &stored_kafka};
+    const struct model_effect effect = {WORLD_CREATED,
+                                        .request_or_null = &(struct model_request){.request = 1}};
+    struct observed_run *observed = with_large_setup();
+    for (uint32_t i = 0; i < 3; i++) {
+        const struct change_site site = {forms[i % 2], BYTES_LITERAL("t"), 9000 + i, 0};
+        const struct bytes value = i == 2 ? BYTES_LITERAL("{}") : BYTES_LITERAL("{\"a\":1}");
+        if (i == 2) {
+            observed_end(observed);
+        }
+        observed_name_value(observed, observed_open(observed, site.form, value), 7 + i);
+        assert_bytes_equal(observed_see_effect(observed, site, &effect, 7 + i)->rows.whole, value);
+    }
+    observed_destroy(observed);
+}
+
+static void a_named_value_of_the_setup_is_kept_once(void **)
+{
+    struct observed_run *observed = with_large_setup();
+    const struct bytes value = BYTES_LITERAL("{\"a\":1}");
+    observed_name_value(observed, observed_open(observed, &stored_storage, value), 7);
+    assert_null(change(observed, 0, "{\"a\":1}", 0));
+    assert_bytes_equal(change(observed, 0, "{}", 1)->earlier_or_null->rows.whole, value);
+    observed_destroy(observed);
+}
+
 TEST_MAIN(dormant,
+          TEST(a_place_wakes_with_all_its_changes),
+          TEST(a_value_is_found_by_its_name),
+          TEST(a_named_value_of_the_setup_is_kept_once),
           TEST(a_write_or_deletion_finds_what_was_in_its_place),
           TEST(an_untouched_place_is_known_after_the_run))

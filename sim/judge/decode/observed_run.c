@@ -180,7 +180,7 @@ static const struct opened *
 open_for_good(struct observed_run *run, const struct stored_form *form, struct bytes value)
 {
     struct known_value *known = value_of(run, form, digest_bytes(value));
-    if (known->own_or_null == NULL || !bytes_equal(known->own_or_null->value, value)) {
+    if (known->own_or_null == NULL) {
         known->own_or_null = rows_open(&run->pool, form, value);
     }
     return known->own_or_null;

@@ -31,7 +31,7 @@ struct worker_routes *worker_routes_read(struct text_pool *pool,
                                          const struct observed_run *run)
 {
     struct worker_routes *routes = text_memory(pool, 1, sizeof(*routes));
-    routes->record_count = host_record_count(world);
+    routes->record_count = run->message_count;
     routes->read_count = world->kind_counts[HOST_RECORD];
     routes->released_count = world->kind_counts[HOST_ACKNOWLEDGED];
     routes->refused_count = world->kind_counts[WORLD_REFUSED];

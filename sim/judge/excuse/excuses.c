@@ -557,14 +557,14 @@ first_match(struct excuse_search *search, struct difference *difference, bool ma
                                  difference,
                                  difference->stored,
                                  .place_or_null = difference->place_or_null};
-    for (const struct excuse_rule *row = excuses; row < excuses + ARRAY_COUNT(excuses); row++) {
+    for (const struct excuse_rule *row = excuses;; row++) {
+        CHECK(row < excuses + ARRAY_COUNT(excuses));
         const bool applies = (row->kinds >> difference->kind & 1) != 0 &&
                              (may_use_twins || (row->kinds & BY_TWIN) == 0);
         if (applies && (row->matches_or_null == NULL || row->matches_or_null(&facts))) {
             return row;
         }
     }
-    UNREACHABLE();
 }
 
 enum excuse_outcome excuses_foresee(struct excuse_search *search, struct difference *difference)

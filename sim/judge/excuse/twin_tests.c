@@ -93,7 +93,7 @@ const struct final_state *twin_tests_continued_or_null(struct twin_tests *tests)
         delivered |= run->messages[id].deliveries > 0 ? sample : 0;
         finished |= run->messages[id].deliveries == 0 && message->is_released ? sample : 0;
     }
-    return finished != 0 && (delivered & ~finished) == 0 ? twin : NULL;
+    return (delivered & ~finished) == 0 ? twin : NULL;
 }
 
 static nanos last_time(const struct observed_run *run)

@@ -108,7 +108,8 @@ static const char *input_lacked(const struct dead_letters *letters)
     const struct row_values inputs = letters->reference->samples[letters->message->sample].inputs;
     const char *name = NULL;
     struct text_pool scratch = {0};
-    for (uint32_t i = 0; name == NULL && letters->rows != NULL && i < inputs.count; i++) {
+    CHECK(letters->rows != NULL);
+    for (uint32_t i = 0; name == NULL && i < inputs.count; i++) {
         const struct decoded_field *input = &inputs.fields[i];
         const struct bytes sent = markers_fill(&scratch, input->text, letters->rows->record);
         const struct bytes encoded =

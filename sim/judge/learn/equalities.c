@@ -110,7 +110,7 @@ static bool have_same_letters(struct bytes one, struct bytes other)
 static bool is_less(struct bytes one, struct bytes other)
 {
     const size_t size = one.size < other.size ? one.size : other.size;
-    return size > 0 && memcmp(one.data, other.data, size) < 0;
+    return memcmp(one.data, other.data, size) < 0;
 }
 
 static struct equality_evidence evidence_of(const struct equality *equality,

@@ -201,7 +201,7 @@ final_rule(const struct reference *reference, const struct expected_write *write
          i++) {
         rule = i == index + 1 || rule == FIELD_COMPARED ? write->rules[i] : rule;
     }
-    return field_varies(rule) ? FIELD_MASKED : rule;
+    return rule;
 }
 
 void fields_finish(struct reference *reference)

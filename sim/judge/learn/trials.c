@@ -71,7 +71,7 @@ static bool is_proper_subset(const bool *some, const bool *all, uint32_t count)
         if (some[id] && !all[id]) {
             return false;
         }
-        is_smaller |= all[id] && !some[id];
+        is_smaller |= all[id] != some[id];
     }
     return is_smaller;
 }

@@ -207,6 +207,7 @@ static struct decoded_field first_other_field(struct projection all,
 {
     const struct unmarked_field *of_rows = all.first;
     CHECK(of_rows != NULL);
+    CHECK((gap.lacked_or_null == NULL) == (gap.extra_or_null == NULL));
     for (auto field = all.first; field != NULL; field = field->next) {
         struct projection one = all;
         one.first = field;
@@ -214,7 +215,7 @@ static struct decoded_field first_other_field(struct projection all,
         if (!are_equal(one, state, twin)) {
             return (struct decoded_field){.name = field->name, .id = field->id};
         }
-        if (gap.lacked_or_null != NULL && gap.extra_or_null != NULL &&
+        if (gap.lacked_or_null != NULL &&
             digest_of(one, gap.lacked_or_null) != digest_of(one, gap.extra_or_null)) {
             of_rows = field;
         }
