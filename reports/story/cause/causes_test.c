@@ -212,6 +212,9 @@ static const struct example {
     {"replayed_from_state", STEP_REPEATED_FROM_STATE, FINDING_DUPLICATE, "restart",
      "read1 send1 store1 start send1 store1"},
     {"replayed", STEP_REPLAYED, FINDING_DUPLICATE, "restart", "read1 send1 store1 start read1 send1 store1"},
+    /* The commit followed its checkpoint, and then the job lost its state. */
+    {"replayed", STEP_REPLAYED, FINDING_DUPLICATE, "restart",
+     STAGED "commit send store1 ok start read1 send1 ok barrier2 stage ack2 complete2 commit send store1"},
     {"zombie_wrote_too", STEP_ZOMBIE, FINDING_DUPLICATE, "zombie",
      STAGED "commit zombie send store1 start1 commit send store1"},
     {"commit_restored", STEP_RESTORED, FINDING_DUPLICATE, "restart",
@@ -433,6 +436,34 @@ static void a_job_that_is_repeated_under_another_id_gets_the_remedy_of_a_restore
     script_destroy(script);
 }
 
+static void only_a_retry_on_a_closed_stream_is_the_hang_of_googles_client(void **state)
+{
+    (void)state;
+#define WAITS " call +stack:AbstractApiFuture.get"
+    static const char *const known[] = {
+        "read1 send1 +closed unavailable" WAITS,
+        "read1 send1 send2 +closed +earlier-request unavailable" WAITS,
+    };
+    static const char *const others[] = {
+        "read1 send1 +closed unavailable call +stack:Object.wait",
+        "read1 send1 +closed denied" WAITS,
+        "read1 send1 +closed stream-ends" WAITS,
+        "read1 send1 +closed unavailable start" WAITS,
+        "read1 send1 send2 +closed +other-stream +earlier-request unavailable" WAITS,
+        "read1 send1 +closed-later unavailable" WAITS,
+        "read1 send1 unavailable" WAITS,
+    };
+    struct script *script = script_create();
+    for (size_t i = 0; i < ARRAY_COUNT(known); i++) {
+        assert_int_equal(diagnose_journal(script, FINDING_STUCK, known[i]).hazard,
+                         HAZARD_RETRY_AFTER_CLOSE);
+    }
+    for (size_t i = 0; i < ARRAY_COUNT(others); i++) {
+        assert_int_equal(diagnose_journal(script, FINDING_STUCK, others[i]).hazard, HAZARD_NONE);
+    }
+    script_destroy(script);
+}
+
 static void an_ignored_error_stands_for_an_ignored_connection(void **state)
 {
     const struct cause_key unsent = {"loss/worker/not-connected", "timeout"};
@@ -448,6 +479,7 @@ static void an_ignored_error_stands_for_an_ignored_connection(void **state)
 TEST_MAIN(causes,
           TEST(an_ignored_error_stands_for_an_ignored_connection),
           TEST(each_journal_gives_its_row_step_and_triggers),
+          TEST(only_a_retry_on_a_closed_stream_is_the_hang_of_googles_client),
           TEST(every_row_has_a_journal_and_a_reason),
           TEST(a_record_is_held_until_a_checkpoint_covers_its_last_copy),
           TEST(a_job_that_is_repeated_under_another_id_gets_the_remedy_of_a_restore),

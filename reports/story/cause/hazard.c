@@ -37,4 +37,10 @@ const struct hazard_type hazard_types[HAZARD_COUNT] = {
          "pass job_config=LoadJobConfig(autodetect=False), or one with a schema, so that the table "
          "is not looked up",
          NEEDS(UNANSWERED)},
+    [HAZARD_RETRY_AFTER_CLOSE] =
+        {"/bigquery-retry-after-close",
+         "google-cloud-bigquerystorage for Java never completes an append that gets a retryable "
+         "error after its StreamWriter was closed",
+         "wait for all appends before closing the StreamWriter",
+         NEEDS(DISTURBED)},
 };

@@ -1,4 +1,4 @@
-/* Hazards are known bugs of the client libraries that workers use. A run is matched by what its
+/* Hazards are known bugs of the client libraries that sinks and workers use. A run is matched by what its
  * journal and log show.
  *
  * For example, a stalled consumer that only asks for metadata over a slow link has met
@@ -15,6 +15,7 @@ enum hazard {
     HAZARD_IGNORED_OFFSET,
     HAZARD_STUCK_TRANSACTION_FLAG,
     HAZARD_UNTIMED_LOOKUP,
+    HAZARD_RETRY_AFTER_CLOSE,
     HAZARD_COUNT,
 };
 

@@ -91,6 +91,7 @@ static const struct word {
     {"waits", WIRE_ANSWERED, PORT_OK, PRINT_WAITS, 0},
     {"denied", WIRE_ANSWERED, PORT_PERMISSION_DENIED, 0, 0},
     {"unavailable", WIRE_ANSWERED, PORT_UNAVAILABLE, 0, 0},
+    {"stream-ends", WIRE_ANSWERED, PORT_UNAVAILABLE, 0, PORT_STREAM_END},
     {"exists", WIRE_ANSWERED, PORT_ALREADY_EXISTS, 0, 0},
     {"absent", WIRE_ANSWERED, PORT_NOT_FOUND, 0, 0},
     /* Effects of the current request */
@@ -343,6 +344,8 @@ static bool set_finding(struct script_state *state, struct bytes word, const cha
         for (finding->subject = 0; strcmp(flaws[finding->subject], text) != 0;) {
             CHECK(++finding->subject < AUDIT_FLAW_COUNT);
         }
+    } else if (words_equal(word, "stack")) {
+        add_detail(state)->data = bytes_of_text(text); /* of the thread that hangs */
     } else if (words_equal(word, "no-record")) {
         finding->record = 0;
     } else if (words_equal(word, "by-other")) {
@@ -370,6 +373,11 @@ static bool set_previous(struct script_state *state, struct bytes word)
         message->names = words_equal(word, "file") ? "file\n" : "job\n";
     } else if (words_equal(word, "overtaken")) {
         message->generation = 1;
+    } else if (words_equal(word, "closed") || words_equal(word, "closed-later")) {
+        state->transcript->details[state->transcript->count - 1].half_closed_at =
+            state->now + (words_equal(word, "closed") ? 0 : MINUTES(1));
+    } else if (words_equal(word, "other-stream")) {
+        state->transcript->details[state->transcript->count - 1].call = 1;
     } else {
         return false;
     }

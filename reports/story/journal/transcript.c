@@ -161,8 +161,6 @@ static struct printed_message print_message(struct text_pool *texts,
             transcript_catch_up(transcript); /* its names may be those of an earlier message */
             printed = message_print(&context, &copy);
         }
-    } else if (detail->envelope_kind == PORT_HALF_CLOSE) {
-        printed.text = "(half-closes the connection)";
     }
     printed.method = method;
     return printed;
@@ -262,6 +260,17 @@ static void keep_warnings(struct transcript *transcript, uint32_t position, stru
     text_pool_fini(&texts);
 }
 
+/* A half-close has no journal entry, so the last request of its call keeps it. */
+static void note_half_close(struct transcript *transcript, uint64_t call, nanos now)
+{
+    for (uint32_t i = transcript->count; i-- > 0;) {
+        if (transcript->details[i].call == call) {
+            transcript->details[i].half_closed_at = now;
+            return;
+        }
+    }
+}
+
 static void observe(struct world_observer *observer,
                     const struct world *world,
                     const struct world_detail *detail)
@@ -278,6 +287,10 @@ static void observe(struct world_observer *observer,
     }
     if (detail->log.size > 0) {
         keep_warnings(transcript, world->journal->count, detail->log);
+        return;
+    }
+    if (detail->envelope_kind == PORT_HALF_CLOSE) {
+        note_half_close(transcript, detail->call, world_now(world));
         return;
     }
     const size_t data_max = detail->status_or_null != NULL ? ATTACHMENT_MAX : DATA_MAX;
@@ -337,11 +350,16 @@ struct transcript *transcript_init(void *memory, const struct source_log *log)
 }
 
 /* A chatty process must leave room for the details of requests. */
+struct transcript *transcript_of_run_or_null(const struct world *world)
+{
+    struct world_observer *observer = world->observer_or_null;
+    return observer != NULL && observer->observe == observe ? (struct transcript *)observer : NULL;
+}
+
 bool transcript_takes_asides(const struct world *world)
 {
-    const struct transcript *transcript = (const struct transcript *)world->observer_or_null;
-    return transcript != NULL && world->observer_or_null->observe == observe &&
-           transcript->aside_count < TRANSCRIPT_ASIDES &&
+    const struct transcript *transcript = transcript_of_run_or_null(world);
+    return transcript != NULL && transcript->aside_count < TRANSCRIPT_ASIDES &&
            transcript->free_end > TRANSCRIPT_SIZE / 2;
 }
 
@@ -350,7 +368,7 @@ void transcript_add_aside(const struct world *world, struct aside aside)
     if (!transcript_takes_asides(world)) {
         return;
     }
-    struct transcript *transcript = (struct transcript *)world->observer_or_null;
+    struct transcript *transcript = transcript_of_run_or_null(world);
     aside.position = world->journal->count;
     aside.text.data = keep(transcript, aside.text.data, aside.text.size);
     if (aside.text.data != NULL) {

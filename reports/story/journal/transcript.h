@@ -18,7 +18,8 @@
 /* The detail of one journal entry. Texts are empty where it has none. */
 struct transcript_detail {
     uint32_t position;
-    uint64_t call; /* as in struct world_detail */
+    uint64_t call;        /* as in struct world_detail */
+    nanos half_closed_at; /* of the last request of a call that its client has ended; else 0 */
     struct printed_message message;
     const char *status;
     const char *status_message; /* the service's own words for an error */
@@ -94,6 +95,9 @@ struct transcript *transcript_init(void *memory, const struct source_log *log);
  * run. transcript_at catches up by itself, but a reader of `details` must call transcript_catch_up first. */
 void transcript_defer(struct transcript *transcript);
 void transcript_catch_up(const struct transcript *transcript);
+
+/* A run may have no observer, or one of another kind. */
+struct transcript *transcript_of_run_or_null(const struct world *world);
 
 /* Whether a run keeps a transcript with room for asides. If not, adding one does nothing. The text is copied. */
 bool transcript_takes_asides(const struct world *world);

@@ -188,6 +188,14 @@ note_injected(struct link *link, const struct link_call *call, enum fault_kind k
     }
 }
 
+/* The `call` of struct world_detail. */
+static uint64_t stream_id_of(const struct link_call *call)
+{
+    return call->sender_stream == 0
+               ? 0
+               : digest_fold(digest_fold(call->lane, call->attempt), call->sender_stream) | 1;
+}
+
 void link_call_issue(struct link *link, struct link_call *call)
 {
     const struct world *world = link->world;
@@ -207,15 +215,12 @@ void link_call_issue(struct link *link, struct link_call *call)
         }
         entry.identity = call->identity;
     }
-    WORLD_DETAIL(
-        world,
-        .method_or_null = call->known->method,
-        .payload_or_null = call->payload,
-        .envelope_kind = call->kind,
-        .call = call->sender_stream == 0
-                    ? 0
-                    : digest_fold(digest_fold(call->lane, call->attempt), call->sender_stream) | 1,
-        .sender_request = call->sender_request);
+    WORLD_DETAIL(world,
+                 .method_or_null = call->known->method,
+                 .payload_or_null = call->payload,
+                 .envelope_kind = call->kind,
+                 .call = stream_id_of(call),
+                 .sender_request = call->sender_request);
     entry.a = call->deadline;
     entry.b = clock_wall(&world->nodes[call->node].clock, world_now(world));
     world_note(link->world, entry);
@@ -299,6 +304,9 @@ struct link_call *link_call_new(struct link *link,
     }
     if (has_catalogue(link)) {
         read_wire(link, envelope, call);
+    }
+    if (call->kind == PORT_HALF_CLOSE) {
+        WORLD_DETAIL(link->world, .envelope_kind = PORT_HALF_CLOSE, .call = stream_id_of(call));
     }
     return call;
 }

@@ -99,6 +99,53 @@ static uint32_t last_stimulus(const struct analysis *analysis)
     return analysis->diagnosis.position;
 }
 
+/* A thread may handle a response after another has closed the stream at the same instant. */
+static bool meets_half_close(const struct analysis *analysis, uint32_t response)
+{
+    const struct traced_run *run = analysis->run;
+    const uint32_t request = analysis_request_of(analysis, response);
+    const uint64_t stream = transcript_at(run->transcript_or_null, request)->call;
+    for (uint32_t at = request; at < analysis->end; at++) {
+        const struct transcript_detail *later = transcript_at(run->transcript_or_null, at);
+        if (later->half_closed_at != 0 && later->call == stream) {
+            return later->half_closed_at <= trace_entry(run, response)->time;
+        }
+    }
+    return false;
+}
+
+/* These are the codes for which the client's ConnectionWorker retries an error inside a response. */
+static bool is_retried_in_stream(const struct journal_entry *entry)
+{
+    constexpr uint32_t codes = PORT_CODE_BIT(PORT_ABORTED) | PORT_CODE_BIT(PORT_CANCELLED) |
+                               PORT_CODE_BIT(PORT_DEADLINE_EXCEEDED) |
+                               PORT_CODE_BIT(PORT_INTERNAL) |
+                               PORT_CODE_BIT(PORT_RESOURCE_EXHAUSTED) |
+                               PORT_CODE_BIT(PORT_UNAVAILABLE) | PORT_CODE_BIT(PORT_UNKNOWN);
+    return entry->kind == WIRE_ANSWERED && entry->b != PORT_STREAM_END &&
+           (codes & PORT_CODE_BIT(entry->code)) != 0;
+}
+
+/* Google's Java client for BigQuery retries an append by putting it into a queue. Once its StreamWriter is
+ * closed, no thread reads that queue. */
+static void match_retry_after_close(struct analysis *analysis, uint32_t call)
+{
+    const struct traced_run *run = analysis->run;
+    const struct bytes stacks =
+        transcript_at(run->transcript_or_null, run->world->journal->count)->data;
+    if (words_find(stacks, BYTES_LITERAL("AbstractApiFuture.get"), 0) >= stacks.size) {
+        return;
+    }
+    for (uint32_t at = 0; at < analysis->end; at++) {
+        if (is_retried_in_stream(trace_entry(run, at)) && entry_has_operator_of(run, at, call) &&
+            meets_half_close(analysis, at)) {
+            analysis_add_request(analysis, analysis_request_of(analysis, at));
+            analysis->diagnosis.hazard = HAZARD_RETRY_AFTER_CLOSE;
+            return;
+        }
+    }
+}
+
 /* A client may poll for hours while a call hangs, so the chain ends at the call's last error. */
 void explain_hang(struct analysis *analysis)
 {
@@ -125,6 +172,7 @@ void explain_hang(struct analysis *analysis)
                                   "; %s %s, which does not return",
                                   trace_lane(run, call),
                                   trace_sentence(run, call)));
+    match_retry_after_close(analysis, call);
 }
 
 /* --- a worker ---------------------------------------------------------------------------------- */
