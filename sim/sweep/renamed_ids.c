@@ -69,7 +69,8 @@ static const struct renaming {
     {MOVED, "corruption/write/*", "corruption/*/late-write", "", ""},
     {MOVED, "duplicates/*/retried", "</replayed", "", ""}, /* from restored state */
     {MOVED, "duplicates/*/re*", "duplicates/aborted-input", "", ""},
-    {MOVED, "stall/task-dies", "stall/*/task-dies", "", ""}, /* after a retry */
+    {MOVED, "duplicates/*/before-checkpoint", "duplicates/*/replayed", "", ""}, /* lost state */
+    {MOVED, "stall/task-dies", "stall/*/task-dies", "", ""},                    /* after a retry */
 
     {MOVED_BEFORE_TRIGGERS, "loss/*/not-flushed*", "loss/*error-ignored*", "", ""}, /* HTTP/1 */
     {MOVED_BEFORE_TRIGGERS, "loss/*error-ignored", "loss/restore/not-restored", "", ""},

@@ -301,6 +301,18 @@ void explain_repeated_commit(struct analysis *analysis)
     analysis_point_at(analysis, analysis->diagnosis.position);
 }
 
+/* If so, the commit was due, and only a restore of older state or of none has read the record again. */
+static bool was_covered_before(const struct analysis *analysis, uint32_t effect)
+{
+    for (uint32_t at = 0; at < effect; at++) {
+        if (analysis->diagnosis.chain.has[at] &&
+            trace_entry(analysis->run, at)->kind == HOST_CHECKPOINT_COMPLETED) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The oracle of early visibility misses this for a record which an unaligned barrier had overtaken. A plain
  * transaction of a database is left out, since it is not meant to wait for a checkpoint. */
 bool duplicate_was_committed_early(const struct analysis *analysis)
@@ -314,7 +326,7 @@ bool duplicate_was_committed_early(const struct analysis *analysis)
     const bool needs_checkpoint =
         analysis->tracking.has_commits ||
         (method != NULL && !message_print_of(method->service)->has_sessions);
-    return follows_commit && needs_checkpoint;
+    return follows_commit && needs_checkpoint && !was_covered_before(analysis, effect);
 }
 
 void explain_early_commit(struct analysis *analysis)
