@@ -59,25 +59,10 @@ static const struct clause clauses[] = {
 #include "models/rpc_clauses.def"
 };
 
-static const char *const readers[] = {"database", NULL};
-static const char *const causes[] = {"deleted", NULL};
-
 const struct model_type firestore_model = {
     .name = "firestore",
     .sentence = "Firestore: documents, queries, commits, BatchWrite and transactions with locks",
     .service = &firestore_service,
-    .sites = sites,
-    .site_count = ARRAY_COUNT(sites),
-    .fates = fates,
-    .fate_count = ARRAY_COUNT(fates),
-    .clauses = clauses,
-    .clause_count = ARRAY_COUNT(clauses),
-    .readers = readers,
-    .causes = causes,
-    .state_size = sizeof(struct firestore),
     .init = init,
-    .handle = fs_handle,
-    .event = fs_look_at_waiting_writes,
-    .pending = fs_pending,
-    .digest = NULL, /* the journal has all its changes; see sim/core/digest_nodes.h */
+    FS_MODEL_MEMBERS(sites, fates, clauses),
 };

@@ -141,6 +141,15 @@ void fs_handle(void *state, const struct model_request *request, struct model_re
 void fs_look_at_waiting_writes(void *state, uint8_t what, uint64_t a, uint64_t b);
 uint32_t fs_pending(const void *state);
 
+/* What the model types of both APIs have in common, given the arrays of one. They have no digest, since the
+ * journal has all their changes; see sim/core/digest_nodes.h. */
+#define FS_MODEL_MEMBERS(site_array, fate_array, clause_array)                                     \
+    .sites = (site_array), .site_count = ARRAY_COUNT(site_array), .fates = (fate_array),           \
+    .fate_count = ARRAY_COUNT(fate_array), .clauses = (clause_array),                              \
+    .clause_count = ARRAY_COUNT(clause_array), .readers = (const char *const[]){"database", NULL}, \
+    .causes = (const char *const[]){"deleted", NULL}, .state_size = sizeof(struct firestore),      \
+    .handle = fs_handle, .event = fs_look_at_waiting_writes, .pending = fs_pending
+
 fs_handler fs_handle_get_document, fs_handle_list_documents, fs_handle_create_document,
     fs_handle_update_document, fs_handle_delete_document, fs_handle_batch_get_documents,
     fs_handle_begin_transaction, fs_handle_commit, fs_handle_rollback, fs_handle_run_query,

@@ -57,25 +57,10 @@ static const struct clause clauses[] = {
 #include "models/rpc_clauses.def"
 };
 
-static const char *const readers[] = {"database", NULL};
-static const char *const causes[] = {"deleted", NULL};
-
 const struct model_type datastore_model = {
     .name = "datastore",
     .sentence = "Firestore in Datastore mode: entities, lookups, queries, commits and transactions",
     .service = &datastore_service,
-    .sites = sites,
-    .site_count = ARRAY_COUNT(sites),
-    .fates = fates,
-    .fate_count = ARRAY_COUNT(fates),
-    .clauses = clauses,
-    .clause_count = ARRAY_COUNT(clauses),
-    .readers = readers,
-    .causes = causes,
-    .state_size = sizeof(struct firestore),
     .init = init,
-    .handle = fs_handle,
-    .event = fs_look_at_waiting_writes,
-    .pending = fs_pending,
-    .digest = NULL, /* the journal has all its changes; see sim/core/digest_nodes.h */
+    FS_MODEL_MEMBERS(sites, fates, clauses),
 };

@@ -63,6 +63,15 @@ static bool to_nested(struct firestore *model,
     return true;
 }
 
+/* The members of a value that have the same name and meaning in both APIs. */
+#define SHARED_MEMBERS(from)                                                                       \
+    .boolean_value = (from)->boolean_value, .has_boolean_value = (from)->has_boolean_value,        \
+    .integer_value = (from)->integer_value, .has_integer_value = (from)->has_integer_value,        \
+    .double_value = (from)->double_value, .has_double_value = (from)->has_double_value,            \
+    .string_value = (from)->string_value, .has_string_value = (from)->has_string_value,            \
+    .has_null_value = (from)->has_null_value, .geo_point_value = (from)->geo_point_value,          \
+    .timestamp_value = (from)->timestamp_value, .meaning = (from)->meaning
+
 static const struct firestore_value *
 to_value(struct firestore *model, struct place place, const struct datastore_value *given_or_null)
 {
@@ -70,20 +79,9 @@ to_value(struct firestore *model, struct place place, const struct datastore_val
         given_or_null != NULL ? given_or_null : &(struct datastore_value){0};
     struct firestore_value *value = FS_MAKE(model,
                                             struct firestore_value,
-                                            .boolean_value = given->boolean_value,
-                                            .has_boolean_value = given->has_boolean_value,
-                                            .integer_value = given->integer_value,
-                                            .has_integer_value = given->has_integer_value,
-                                            .double_value = given->double_value,
-                                            .has_double_value = given->has_double_value,
-                                            .string_value = given->string_value,
-                                            .has_string_value = given->has_string_value,
+                                            SHARED_MEMBERS(given),
                                             .bytes_value = given->blob_value,
                                             .has_bytes_value = given->has_blob_value,
-                                            .has_null_value = given->has_null_value,
-                                            .geo_point_value = given->geo_point_value,
-                                            .timestamp_value = given->timestamp_value,
-                                            .meaning = given->meaning,
                                             .has_reference_value = given->key_value != NULL,
                                             .is_unindexed = given->exclude_from_indexes);
     bool is_valid = true;
@@ -109,20 +107,9 @@ static const struct datastore_value *from_value(struct firestore *model,
 {
     struct datastore_value *value = FS_MAKE(model,
                                             struct datastore_value,
-                                            .boolean_value = given->boolean_value,
-                                            .has_boolean_value = given->has_boolean_value,
-                                            .integer_value = given->integer_value,
-                                            .has_integer_value = given->has_integer_value,
-                                            .double_value = given->double_value,
-                                            .has_double_value = given->has_double_value,
-                                            .string_value = given->string_value,
-                                            .has_string_value = given->has_string_value,
+                                            SHARED_MEMBERS(given),
                                             .blob_value = given->bytes_value,
                                             .has_blob_value = given->has_bytes_value,
-                                            .has_null_value = given->has_null_value,
-                                            .geo_point_value = given->geo_point_value,
-                                            .timestamp_value = given->timestamp_value,
-                                            .meaning = given->meaning,
                                             .exclude_from_indexes = given->is_unindexed);
     if (given->has_reference_value) {
         value->key_value = ds_key_of(model, given->reference_value);
