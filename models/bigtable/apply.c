@@ -49,7 +49,7 @@ static const struct bigtable_mutation *as_content(struct model_scratch *scratch,
     }
     struct bigtable_accumulate *accumulate = SCRATCH_NEW(scratch, struct bigtable_accumulate, 1);
     *accumulate = *bigtable_accumulate_of(source);
-    accumulate->timestamp = NULL;
+    accumulate->timestamp = keeps_timestamp ? accumulate->timestamp : NULL;
     *(source->add_to_cell != NULL ? &copy->add_to_cell : &copy->merge_to_cell) = accumulate;
     return copy;
 }

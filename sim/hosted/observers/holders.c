@@ -36,7 +36,7 @@ static bool is_destination(const struct hosted_declarations *declared, struct by
 static void ask_about(struct hosted *hosted, record_id record)
 {
     const struct world *world = hosted->run.world;
-    const struct transcript *transcript = (const struct transcript *)world->observer_or_null;
+    const struct transcript *transcript = transcript_of_run_or_null(world);
     const struct traced_run run = {&hosted->run.texts, world, transcript};
     const struct chain chain = chain_of_record(&run, record);
     const bool stages = hosted->type.sink.committer_kind != SINK_COMMITTER_NONE;
@@ -68,7 +68,7 @@ static void ask_about(struct hosted *hosted, record_id record)
 
 void holders_ask(struct hosted *hosted, const struct result *result)
 {
-    if (!hosted->type.can->keeps_state || hosted->run.world->observer_or_null == NULL ||
+    if (!hosted->type.can->keeps_state || transcript_of_run_or_null(hosted->run.world) == NULL ||
         result->end != RUN_END_COMPLETE) {
         return;
     }

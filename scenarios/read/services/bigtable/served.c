@@ -27,22 +27,31 @@ static struct bytes input_of(struct text_pool *scratch, const struct bigtable_va
     return byte_writer_view(&writer);
 }
 
+/* NULL for a mutation that writes no cell. */
+static const int64_t *cell_timestamp_or_null(const struct bigtable_mutation *mutation)
+{
+    const struct bigtable_accumulate *add = bigtable_accumulate_of(mutation);
+    if (add != NULL && add->timestamp != NULL) {
+        return &add->timestamp->raw_timestamp_micros;
+    }
+    return mutation->set_cell != NULL ? &mutation->set_cell->timestamp_micros : NULL;
+}
+
 /* In microseconds. It is absent unless all cells have the same. */
 static struct stored_field timestamp_of(struct text_pool *scratch,
                                         const struct bigtable_entry *entry)
 {
-    const struct bigtable_set_cell *last = NULL;
+    const int64_t *last = NULL;
     for (uint32_t i = 0; i < entry->mutations.count; i++) {
-        const struct bigtable_mutation *mutation = entry->mutations.items[i];
-        const struct bigtable_set_cell *set = mutation->set_cell;
-        if (set != NULL && last != NULL && set->timestamp_micros != last->timestamp_micros) {
+        const int64_t *own = cell_timestamp_or_null(entry->mutations.items[i]);
+        if (own != NULL && last != NULL && *own != *last) {
             return (struct stored_field){0};
         }
-        last = set != NULL ? set : last;
+        last = own != NULL ? own : last;
     }
     return last == NULL ? ((struct stored_field){0})
-                        : (struct stored_field){.data = bytes_of_text(text_format(
-                                                    scratch, "%" PRId64, last->timestamp_micros))};
+                        : (struct stored_field){
+                              .data = bytes_of_text(text_format(scratch, "%" PRId64, *last))};
 }
 
 /* The field is "row_key", "@timestamp", a column qualifier or "family:qualifier". Its last mutation
