@@ -65,22 +65,24 @@ public class GcpDocuments extends Parcels {
   public static class Inserts extends Parcels {
     @Override
     public Contract contract() {
-      return parcels(Service.DATASTORE).onFailure(FailurePolicy.DROP);
+      return parcels(Service.DATASTORE)
+          .badRows("{\"id\": \"c\", \"town\": \"unreadable\"}")
+          .onFailure(FailurePolicy.DROP);
     }
 
     @Override
     public Sink<String> sink(Setup setup) {
       return DatastoreSink.<String>builder()
           .database(io.github.flink.gcp.connector.datastore.DatabaseDestination.of("p"))
-          .serializer((json, context) -> DatastoreMutation.insert(entityOf(new Row(json))))
+          .serializer((json, context) -> isWritten(json) ? insert(new Row(json)) : null)
           .failedMutationHandler(FailureHandler.logAndDrop())
           .emulatorEndpoint(setup.endpoint())
           .build();
     }
 
-    private static Entity entityOf(Row row) {
+    private static DatastoreMutation insert(Row row) {
       Key key = Key.newBuilder("p", "parcels", row.text("id")).build();
-      return Entity.newBuilder(key).set("town", row.text("town")).build();
+      return DatastoreMutation.insert(Entity.newBuilder(key).set("town", row.text("town")).build());
     }
   }
 }

@@ -57,7 +57,7 @@ checks:
     {target: GcpTotals$Staged, set: model.marker_max_age=1d, claim: BT-EO-2, expect: {refuses: without a GC rule}}
   bigtable-multi-cluster:
     {target: GcpTotals$Staged, set: model.routing=multi_cluster, claim: BT-EO-2, expect: {refuses: requires single-cluster}}
-  bigquery-lost-state: {<<: *lost-state, target: GcpBigQuery, accept: bigquery-buffered.accepted.txt, claim: BQ-EO-6}
+  bigquery-lost-state: {<<: *lost-state, target: GcpBigQuery, claim: BQ-EO-6}
 
   # The DataStream API, with clients that are built as in production.
   bigquery-loads: {target: GcpBigQuery$FileLoads, tls: true, survive: 30m, claim: BQ-FL-1}
@@ -108,7 +108,8 @@ checks:
     {target: bigtable-modes.sql, table: heaviest, guarantee: effectively-once, set: sink.schema=f:max, claim: BT-AG-1b}
   bigtable-staged-sql: {target: bigtable-modes.sql, table: staged_sums, set: immutable_requests=true, claim: BT-EO-9}
   bigtable-staged-unordered: {target: bigtable-modes.sql, table: staged, claim: BT-EO-10, expect: '*/reordered*'}
-  bigtable-staged-full: {target: bigtable-modes.sql, table: staged_full, changelog: none, expect: stall/*}
+  bigtable-staged-full:
+    {target: bigtable-modes.sql, table: staged_full, changelog: none, expect: {refuses: staging capacity exceeded}}
 
   # Other orders of columns and keys, and each value of the boolean and enum options.
   bigquery-shapes: {target: shapes.sql, table: appended, seeds: 1-60}
