@@ -146,6 +146,20 @@ struct code line_coverage_since_reset(struct hosted *hosted, struct text_pool *t
                                   : (struct code){0};
 }
 
+void line_coverage_take_branches(struct hosted *hosted,
+                                 void *context,
+                                 void (*see)(void *context, uint64_t branch))
+{
+    if (is_measuring(hosted) && !hosted->is_spoiled) {
+        json_t *reply = ask(hosted, json_pack("{s:s}", "op", "take_branches"));
+        json_t *branches = json_object_get(reply, "branches");
+        for (size_t i = 0; i < json_array_size(branches); i++) {
+            see(context, (uint64_t)json_integer_value(json_array_get(branches, i)));
+        }
+        json_decref(reply);
+    }
+}
+
 bool line_coverage_look_closely(struct hosted *hosted, bool is_wanted)
 {
     if (has_line_files(hosted)) {

@@ -18,6 +18,12 @@ line_coverage_of_sweep(struct hosted *hosted, struct text_pool *texts, const cha
 void line_coverage_reset(struct hosted *hosted);
 struct code line_coverage_since_reset(struct hosted *hosted, struct text_pool *texts);
 
+/* Between runs: pass on a number for each branch or line that has run since the last call. A worker's processes
+ * share their flags, so only one process may make its runs. */
+void line_coverage_take_branches(struct hosted *hosted,
+                                 void *context,
+                                 void (*see)(void *context, uint64_t branch));
+
 /* Also count the lines of a runtime in which that is too slow for all runs. False if there can be none. */
 bool line_coverage_look_closely(struct hosted *hosted, bool is_wanted);
 

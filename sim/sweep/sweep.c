@@ -3,6 +3,7 @@
 #include "sim/os/interrupt.h"
 #include "sim/os/workers.h"
 #include "sim/run/reproducer.h"
+#include "sim/sweep/footprint.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -38,8 +39,12 @@ struct slot {
     struct summary summary;
     uint64_t last_digest;
     struct choice_alignment alignment;
-    struct tape tape;            /* of a hosted run that failed; else its capacity is 0 */
-    struct tape_entry choices[]; /* CHOICES_MAX for a hosted sink, whose chunks have one run */
+    struct tape tape; /* of a hosted run that failed; else its capacity is 0 */
+    /* One for a hosted sink, whose chunks have one run. */
+    struct hosted_run {
+        struct footprint footprint;
+        struct tape_entry choices[CHOICES_MAX];
+    } runs[];
 };
 
 struct sweeper {
@@ -135,7 +140,7 @@ static void keep_choices(struct slot *slot, struct tape recorded)
     if (recorded.count <= CHOICES_MAX) {
         slot->tape = (struct tape){NULL, recorded.count, CHOICES_MAX, recorded.identity};
         for (uint32_t i = 0; i < recorded.count; i++) {
-            slot->choices[i] = recorded.entries[i];
+            slot->runs->choices[i] = recorded.entries[i];
         }
     }
 }
@@ -163,6 +168,9 @@ static bool work(void *context, void *state, void *memory, uint64_t item)
     }
     if (options->tally != NULL) {
         options->tally(options->context, result, slot->summary.tallies);
+    }
+    if (options->reached != NULL) {
+        footprint_read(&slot->runs->footprint, reproducer, options->hosted_or_null);
     }
     slot->last_digest = result->digest;
     slot->alignment = result->alignment;
@@ -236,7 +244,7 @@ static void announce(const struct sweeper *sweeper, const struct slot *slot)
 {
     struct tape tape = slot->tape;
     const size_t size = tape.count * sizeof *tape.entries;
-    tape.entries = memcpy(memory_take(size + 1), slot->choices, size);
+    tape.entries = memcpy(memory_take(size + 1), slot->runs->choices, size);
     sweeper->sweep->found_tape_or_null = tape.capacity > 0 ? &tape : NULL;
     sweeper->options.found(sweeper->options.context, &sweeper->sweep->summary);
     sweeper->sweep->found_tape_or_null = NULL;
@@ -253,6 +261,9 @@ static void take(void *context, const void *memory)
         return;
     }
     summary_join(summary, &slot->summary);
+    if (sweeper->options.reached != NULL) {
+        sweeper->options.reached(sweeper->options.context, &slot->runs->footprint);
+    }
     const bool has_news = summary->finding_count > known;
     if (known > 0 && sweeper->options.patience > 0) {
         spend_patience(
@@ -350,8 +361,8 @@ static enum err run_pool(struct sweeper *sweeper, uint64_t count)
     const struct workers_options pool = {
         .jobs = sweeper->options.jobs,
         .memory_max = MEMORY_MAX,
-        .slot_size = sizeof(struct slot) +
-                     (is_hosted(&sweeper->options) ? CHOICES_MAX * sizeof(struct tape_entry) : 0),
+        .slot_size =
+            sizeof(struct slot) + (is_hosted(&sweeper->options) ? sizeof(struct hosted_run) : 0),
         .hang_after = sweeper->options.hang_after,
         .count = count - sweeper->first_item,
         .chunk = chunk_of(sweeper, count),

@@ -8,7 +8,10 @@
 #include "sim/run/reproducer.h"
 #include "sim/sweep/summary.h"
 
-/* In ascending order. */
+struct footprint;
+struct hosted;
+
+/* In the order in which they run. */
 struct seed_list {
     const uint64_t *items;
     uint32_t count;
@@ -25,7 +28,10 @@ struct sweep_options {
     void (*conclude)(void *context, const struct summary *summary);
     /* Called in the parent when the summary has got a new finding; or NULL. */
     void (*found)(void *context, const struct summary *summary);
+    /* Called in the parent with what each run of `hosted_or_null` has reached; or NULL. */
+    void (*reached)(void *context, const struct footprint *footprint);
     void *context;
+    struct hosted *hosted_or_null;
     struct seed_range seeds;
     struct shard shard;
     struct seed_list chosen; /* unless empty, only these seeds of the range run */

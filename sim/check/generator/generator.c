@@ -135,6 +135,27 @@ static uint64_t group_of(const struct generator *generator, uint64_t seed)
                : seed / GENERATOR_SEEDS_PER_SCENARIO;
 }
 
+/* Returns the key of that draw. */
+static uint64_t
+draw_for_seed(struct generator *generator, uint64_t seed, uint32_t draw, struct pick *recipe)
+{
+    const uint64_t key = digest_fold(digest_mix(group_of(generator, seed)), draw);
+    (void)draw_recipe(generator, key, recipe);
+    if (generator->focus_or_null == NULL &&
+        engine_descriptor_of(generator->settings.sink)->is_hosted) {
+        extremes_schedule(&generator->rules, seed, recipe);
+    }
+    if (seed > STEERING_PILOT_SEEDS && generator->focus_or_null == NULL) {
+        steering_apply(&generator->steering, &generator->rules, key, recipe);
+    }
+    return key;
+}
+
+void generator_draw(struct generator *generator, uint64_t seed, struct pick *recipe)
+{
+    (void)draw_for_seed(generator, seed, 0, recipe);
+}
+
 /* Each refusal takes more picks from the simplest recipe, and the last draw takes them all. So a sink
  * that accepts few combinations still gets varied scenarios. */
 static struct scenario *
@@ -143,15 +164,7 @@ derive(struct generator *generator, uint64_t seed, struct pick *recipe, bool kee
     struct scenario_fault fault;
     struct scenario *scenario = NULL;
     for (uint32_t draw = 0; draw <= DRAWS_MAX && scenario == NULL; draw++) {
-        const uint64_t key = digest_fold(digest_mix(group_of(generator, seed)), draw);
-        (void)draw_recipe(generator, key, recipe);
-        if (generator->focus_or_null == NULL &&
-            engine_descriptor_of(generator->settings.sink)->is_hosted) {
-            extremes_schedule(&generator->rules, seed, recipe);
-        }
-        if (seed > STEERING_PILOT_SEEDS && generator->focus_or_null == NULL) {
-            steering_apply(&generator->steering, &generator->rules, key, recipe);
-        }
+        const uint64_t key = draw_for_seed(generator, seed, draw, recipe);
         for (uint32_t i = 0; draw > 0 && i < generator->rules.pick_count; i++) {
             if (digest_mix(key + i) % DRAWS_MAX < draw) {
                 recipe[i] = generator->simplest_recipe[i];

@@ -66,6 +66,9 @@ void generator_favour(struct generator *generator, const uint64_t *seeds, uint32
 /* Bytes of a recipe. */
 size_t generator_recipe_size(const struct generator *generator);
 
+/* The recipe that a seed draws first, which costs little. It is the seed's unless the sink refuses it. */
+void generator_draw(struct generator *generator, uint64_t seed, struct pick *recipe);
+
 /* The scenario of a seed, which the caller destroys, and its recipe. */
 struct scenario *generator_derive(struct generator *generator, uint64_t seed, struct pick *recipe);
 

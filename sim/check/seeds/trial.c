@@ -2,6 +2,7 @@
 
 #include "scenarios/read/contracts/descriptor.h"
 #include "sim/check/findings/findings.h"
+#include "sim/check/seeds/saturation.h"
 #include "sim/check/trial_run/optional_field.h"
 #include "sim/check/verdict/survey.h"
 
@@ -30,6 +31,12 @@ static void found(void *context, const struct summary *summary)
 {
     struct check *check = context;
     stages_announce(&check->stages, summary);
+}
+
+static void reached(void *context, const struct footprint *footprint)
+{
+    const struct check *check = context;
+    saturation_see_seed(check->stages.saturation_or_null, footprint);
 }
 
 /* The pilot counts as part of the sweep if the sweep begins with just those seeds. */
@@ -106,6 +113,8 @@ static struct sweep_options options_of_stage(struct check *check, struct trial_p
     const struct stages *stages = &check->stages;
     struct sweep_options options = options_of(check, plan);
     options.found = found;
+    options.reached = stages->saturation_or_null != NULL ? reached : NULL;
+    options.hosted_or_null = check->generator->session->hosted_or_null;
     options.crew_or_null = stages->crew_or_null;
     options.progress_or_null = stages->progress_or_null;
     options.done_before =

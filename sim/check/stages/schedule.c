@@ -10,6 +10,8 @@
 #include "sim/check/memory/experiments.h"
 #include "sim/check/plan/plan.h"
 #include "sim/check/seeds/cover.h"
+#include "sim/check/seeds/ranking.h"
+#include "sim/check/seeds/saturation.h"
 #include "sim/check/seeds/trial.h"
 #include "sim/check/stages/older_state.h"
 #include "sim/check/stages/pacing.h"
@@ -21,6 +23,8 @@
 #define PATIENCE_FRACTION 2u /* of the budget, without a new finding */
 /* The first hundred seeds of a hosted sink have each kind of large run. */
 #define PATIENCE_HOSTED 100u
+/* The runs that are repeated in a new process are spread over so many ranked seeds. */
+#define RANKED_SEEDS_SAMPLED 400u
 
 /* The unit of work is an event. Starting or restarting a job costs about as much as this many. */
 #define WORK_OF_ATTEMPT UINT64_C(200)
@@ -78,11 +82,20 @@ static uint64_t seeds_left(const struct schedule *schedule)
 {
     const struct options *options = schedule->check->generator->session->options;
     const struct trial_plan *plan = &schedule->plan;
-    const uint64_t all =
-        plan->chosen.count > 0 ? plan->chosen.count : shard_seed_count(options->shard, plan->seeds);
+    const struct saturation *saturation = schedule->check->stages.saturation_or_null;
+    const uint64_t all = saturation != NULL       ? saturation_goal(saturation)
+                         : plan->chosen.count > 0 ? plan->chosen.count
+                                                  : shard_seed_count(options->shard, plan->seeds);
     return stages_include_seeds(options) && !options->given[OPTION_FOR]
                ? all - schedule->check->stages.sweep->seeds_taken
                : 0;
+}
+
+/* The seeds of the next turn, which has room for `count`. */
+static uint32_t seeds_due(const struct schedule *schedule, uint32_t count)
+{
+    const bool has_goal = schedule->check->stages.saturation_or_null != NULL;
+    return has_goal && seeds_left(schedule) < count ? (uint32_t)seeds_left(schedule) : count;
 }
 
 static uint64_t windows_left(const struct schedule *schedule)
@@ -117,7 +130,7 @@ static enum source_kind next_source(const struct schedule *schedule)
     const bool has_runs[SOURCE_COUNT] = {
         [SOURCE_CHECKLIST] = searches && schedule->checklist_or_null != NULL &&
                              !checklist_is_done(schedule->checklist_or_null),
-        [SOURCE_SEEDS] = searches && schedule->seeds_take_turns,
+        [SOURCE_SEEDS] = searches && schedule->seeds_take_turns && seeds_due(schedule, 1) > 0,
         [SOURCE_WINDOWS] = schedule->windows_or_null != NULL &&
                            schedule->windows_or_null->measured_count < WINDOW_COUNT,
     };
@@ -168,8 +181,9 @@ static enum status take_turn(struct schedule *schedule, enum source_kind kind)
     } else if (kind == SOURCE_CHECKLIST) {
         status = checklist_continue(schedule->checklist_or_null, count);
     } else {
-        status = trial_continue(schedule->check, schedule->plan, count);
-        schedule->seeds_take_turns = summary->runs - runs_before == count;
+        const uint32_t due = seeds_due(schedule, count);
+        status = trial_continue(schedule->check, schedule->plan, due);
+        schedule->seeds_take_turns = summary->runs - runs_before == due;
     }
     schedule->work[kind] +=
         kind == SOURCE_WINDOWS ? WORK_OF_WINDOW : work_of(summary) - work_before;
@@ -244,14 +258,18 @@ static enum status finish_seeds(const struct schedule *schedule, struct check_ev
     const struct options *options = check->generator->session->options;
     const struct trial_plan plan = schedule->plan;
     const struct sweep *sweep = check->stages.sweep;
-    const bool runs_rest = stages_include_seeds(options) && !check->stages.has_enough &&
-                           !summary_breaks(&sweep->summary, plan.stop_oracles) &&
-                           !pacing_has_enough(&schedule->pacing) &&
-                           pacing_ms_left(&schedule->pacing) > 0;
+    const bool is_ranked = check->stages.saturation_or_null != NULL;
+    const bool runs_rest =
+        stages_include_seeds(options) && !is_ranked && !check->stages.has_enough &&
+        !summary_breaks(&sweep->summary, plan.stop_oracles) &&
+        !pacing_has_enough(&schedule->pacing) && pacing_ms_left(&schedule->pacing) > 0;
     const enum status status = trial_finish(check, plan, runs_rest);
     evidence->has_seeds = runs_rest || sweep->seeds_taken > 0;
     evidence->seeds = plan.seeds;
-    if (sweep->seeds_taken < shard_seed_count(options->shard, plan.seeds)) {
+    const bool has_fewer = sweep->seeds_taken < shard_seed_count(options->shard, plan.seeds);
+    if (has_fewer && is_ranked && sweep->seeds_taken > ranking_plain_seeds) {
+        evidence->seeds_chosen = sweep->seeds_taken;
+    } else if (has_fewer) {
         evidence->seeds.last = sweep->last_seed;
     }
     return status;
@@ -271,6 +289,28 @@ static void note_left_out(struct schedule *schedule, struct check_evidence *evid
                (options->given[OPTION_SURVIVE] || options->given[OPTION_RECOVERY_WINDOW])) {
         evidence->lack_or_null = "the required window, within --time-limit";
     }
+}
+
+/* Otherwise the user or the base has chosen the seeds, or other shards count on this one to run its own. */
+static bool ranks_seeds(const struct check *check)
+{
+    const struct options *options = check->generator->session->options;
+    return engine_descriptor_of(check->generator->settings.sink)->seeds_patience > 0 &&
+           stages_include_all(options) && !options->given[OPTION_QUICK] &&
+           !options->given[OPTION_SHARD] && !options->given[OPTION_SEED_FROM] &&
+           check->chosen.count == 0;
+}
+
+static void rank_seeds(struct check *check, struct trial_plan *plan)
+{
+    struct generator *generator = check->generator;
+    const struct engine_descriptor *engine = engine_descriptor_of(generator->settings.sink);
+    struct saturation *saturation = text_memory(&generator->session->texts, 1, sizeof *saturation);
+    saturation->patience = engine->seeds_patience;
+    saturation->plain = ranking_plain_seeds;
+    saturation->most = engine->seeds_default;
+    check->stages.saturation_or_null = saturation;
+    plan->chosen = ranking_of_seeds(generator, engine->seeds_default);
 }
 
 /* For a sink in C, the other stages take a moment, and the seeds steer by a pilot of their own. */
@@ -295,6 +335,9 @@ static struct schedule schedule_of(struct check *check)
     }
     if (schedule.seeds_take_turns && session->options->given[OPTION_QUICK]) {
         schedule.plan.chosen = cover_seeds(check->generator, schedule.plan.seeds);
+    }
+    if (ranks_seeds(check)) {
+        rank_seeds(check, &schedule.plan);
     }
     if (check->chosen.count > 0) {
         const struct seed_list chosen = check->chosen;
@@ -338,7 +381,9 @@ enum status schedule_run(struct check *check, struct check_evidence *evidence)
 {
     struct generator *generator = check->generator;
     const struct shard shard = generator->session->options->shard;
-    hosted_before_sweep(generator, shard_seed_count(shard, trial_seeds(generator, 1)));
+    hosted_before_sweep(generator,
+                        ranks_seeds(check) ? RANKED_SEEDS_SAMPLED
+                                           : shard_seed_count(shard, trial_seeds(generator, 1)));
     minimize_reserve(check);
     saved_open(&check->saved, generator);
     plan_announce(generator, &check->accepted);

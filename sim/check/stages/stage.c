@@ -2,6 +2,7 @@
 
 #include "sim/check/findings/failing_cells.h"
 #include "sim/check/findings/unconfirmed.h"
+#include "sim/check/seeds/saturation.h"
 #include "sim/check/verdict/survey.h"
 #include "sim/os/interrupt.h"
 #include "sim/os/progress.h"
@@ -19,6 +20,7 @@
 struct slot {
     struct probe probe;
     struct summary summary;
+    struct footprint footprint;
     struct scenario_fault refusal;
     bool is_refused;
     bool is_lost;
@@ -195,6 +197,10 @@ static void run_probe(const struct batch_run *run, struct reproducer *reproducer
             run->batch.observe(slot->data, reproducer);
         }
     }
+    if (run->stages->saturation_or_null != NULL) {
+        footprint_read(
+            &slot->footprint, reproducer, run->stages->generator->session->hosted_or_null);
+    }
 }
 
 /* The scenario of a file may need a larger arena than those of the generator. */
@@ -305,6 +311,9 @@ static void take(void *context, const void *memory)
         .end = slot->end,
         .summary = &slot->summary,
     };
+    if (run->stages->saturation_or_null != NULL) {
+        saturation_see_probe(run->stages->saturation_or_null, &slot->footprint);
+    }
     /* Other workers may have gone past --stop-at. */
     const uint64_t ending = summary_stop_oracles(run->stages->generator->session->options->stop_at);
     if (!summary_breaks(run->stages->summary, ending) &&

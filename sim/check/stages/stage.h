@@ -25,6 +25,7 @@ struct stages {
     const char *failed_trial_or_null;        /* the settings of a trial run that had findings */
     struct unconfirmed *unconfirmed_or_null; /* findings/unconfirmed.h */
     struct failing_cell *failing_cells_or_null; /* findings/failing_cells.h */
+    struct saturation *saturation_or_null;      /* seeds/saturation.h; set before the first run */
     bool tries_remedy;                          /* its findings are no news */
     bool has_enough;                            /* see struct check */
 };

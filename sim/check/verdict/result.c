@@ -102,6 +102,16 @@ note_abandoned(struct generator *generator, const struct sweep *sweep, struct re
     }
 }
 
+static const char *seeds_text(struct text_pool *texts, const struct check_evidence *evidence)
+{
+    const char *range =
+        text_format(texts, "%" PRIu64 "-%" PRIu64, evidence->seeds.first, evidence->seeds.last);
+    return !evidence->has_seeds ? "none"
+           : evidence->seeds_chosen > 0
+               ? text_format(texts, "%" PRIu64 " of %s", evidence->seeds_chosen, range)
+               : range;
+}
+
 static void
 record_runs(struct check *check, const struct check_evidence *evidence, struct check_result *result)
 {
@@ -115,11 +125,7 @@ record_runs(struct check *check, const struct check_evidence *evidence, struct c
         .profile =
             profile_name(options->given[OPTION_PROFILE] ? options->profile : PROFILE_OBSERVED),
         .inputs_or_null = fingerprint(generator),
-        .seeds = evidence->has_seeds ? text_format(&generator->session->texts,
-                                                   "%" PRIu64 "-%" PRIu64,
-                                                   evidence->seeds.first,
-                                                   evidence->seeds.last)
-                                     : "none",
+        .seeds = seeds_text(&generator->session->texts, evidence),
         .elapsed_ms = sweep->elapsed_ms,
         .runs_per_s = rate_per_second(sweep->summary.runs, sweep->elapsed_ms),
         .events_per_s = rate_per_second(sweep->summary.events, sweep->elapsed_ms),

@@ -11,6 +11,7 @@ struct check_evidence {
     struct sweep sweep; /* its summary has the runs of all stages */
     bool has_seeds;
     struct seed_range seeds; /* that ran */
+    uint64_t seeds_chosen;   /* unless it is 0, only so many of them did */
     const struct report_checklist *checklist_or_null;
     struct windows *windows_or_null;
     struct quota_projection quotas;

@@ -25,9 +25,10 @@ const struct engine_descriptor engine_descriptors[ENGINE_COUNT] = {
                   .seeds_default = 20000,
                   .upgrade_seeds = 400,
                   .shrinking_seeds = 24},
-    [ENGINE_FLINK] = {"Flink (Java, SQL)", WITH_HOST, LIKE_FLINK},
-    [ENGINE_CONNECT] = {"Kafka Connect", WITH_HOST, .terms = TERMS_CONNECT},
-    [ENGINE_PYTHON] = {"Python sink", WITH_HOST, LIKE_FLINK},
+    [ENGINE_FLINK] = {"Flink (Java, SQL)", WITH_HOST, LIKE_FLINK, .seeds_patience = 80},
+    /* A bug between rebalances and retries reaches no new branch, and may show in one seed of a thousand. */
+    [ENGINE_CONNECT] = {"Kafka Connect", WITH_HOST, .terms = TERMS_CONNECT, .seeds_patience = 1000},
+    [ENGINE_PYTHON] = {"Python sink", WITH_HOST, LIKE_FLINK, .seeds_patience = 80},
     [ENGINE_WORKER] = {"Worker",
                        LIKE_WORKER,
                        .has_virtual_time = true,

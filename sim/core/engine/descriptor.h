@@ -52,6 +52,8 @@ struct engine_descriptor {
     /* The budgets of a default check. They count work and not time, so they are the same on every machine. */
     uint32_t cells_default; /* of an engine that fetches its input */
     uint32_t seeds_default;
+    /* The check ends after so many seeds without news (sim/check/seeds/saturation.h); 0: it runs all, in order. */
+    uint32_t seeds_patience;
     uint32_t repeats_default; /* the runs that a new process makes again */
     uint32_t upgrade_seeds;   /* that restore the state of the base */
     uint32_t shrinking_seeds; /* that are tried on a smaller scenario */

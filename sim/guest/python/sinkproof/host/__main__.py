@@ -102,6 +102,8 @@ class Host:
                 probes.reset()
             elif command["op"] == "save_coverage":
                 probes.save(command["file"])
+            elif command["op"] == "take_branches":
+                self.send({"op": "code", "branches": probes.take()})
             elif command["op"] == "list_code":
                 self.send(listing.reply(command))
             elif command["op"] == "open":

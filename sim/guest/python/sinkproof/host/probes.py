@@ -7,12 +7,14 @@ would also run in every call of a client library, where an interrupt could hit i
 import ast
 import json
 import os
+import zlib
 from pathlib import Path
 from types import ModuleType
 
 _FLAGS = "__sinkproof_ran__"
 
 _flags: dict[str, bytearray] = {}  # by path and line
+_taken: dict[str, set[int]] = {}  # the lines whose flags `take` has cleared, by path
 _saved: dict[str, int] = {}  # the number of flags in each file
 
 
@@ -68,6 +70,7 @@ def insert(tree: ast.Module, flags: str) -> None:
 
 def add_probes(tree: ast.Module, source: bytes, path: str) -> None:
     insert(tree, _FLAGS)
+    _taken.pop(os.path.abspath(path), None)
     _flags_of(path)[:] = bytes(len(source.splitlines()) + 1)
 
 
@@ -79,21 +82,43 @@ def attach(module: ModuleType, path: str) -> None:
     vars(module)[_FLAGS] = _flags_of(path)
 
 
+def _lines_set(flags: bytearray) -> set[int]:
+    return {line for line, ran in enumerate(flags) if ran}
+
+
 def lines_run() -> dict[str, list[int]]:
-    return {path: [line for line, ran in enumerate(flags) if ran] for path, flags in _flags.items()}
+    return {
+        path: sorted(_lines_set(flags).union(_taken.get(path, ())))
+        for path, flags in _flags.items()
+    }
+
+
+def take() -> list[int]:
+    """Return a number for each line that has run since the last call."""
+    numbers: list[int] = []
+    for path, flags in _flags.items():
+        lines = _lines_set(flags)
+        _taken.setdefault(path, set()).update(lines)
+        flags[:] = bytes(len(flags))
+        # The folder differs between machines.
+        first = zlib.crc32(os.fsencode(os.path.basename(path)))
+        numbers += (first + line for line in lines)
+    return numbers
 
 
 def reset() -> None:
     _saved.clear()
+    _taken.clear()
     for flags in _flags.values():
         flags[:] = bytes(len(flags))
 
 
 def save(file: str) -> None:
     """Replace the file if more code has run. The process may be killed at any time."""
-    count = sum(flags.count(1) for flags in _flags.values())
+    ran = lines_run()
+    count = sum(map(len, ran.values()))
     if _saved.get(file) != count:
         partial = Path(file).with_name(f".{Path(file).name}")
-        partial.write_text(json.dumps(lines_run()))
+        partial.write_text(json.dumps(ran))
         partial.replace(file)
         _saved[file] = count

@@ -21,6 +21,7 @@ public final class CoverageCommands {
     switch (command.op()) {
       case "reset_coverage" -> Probes.reset();
       case "save_coverage" -> save(Path.of(command.text("file")));
+      case "take_branches" -> replies.accept(Map.of("op", "code", "branches", Probes.take()));
       case "list_code" -> replies.accept(list(command));
       default -> {
         return false;

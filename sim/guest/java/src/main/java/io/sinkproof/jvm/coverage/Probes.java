@@ -6,6 +6,8 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jacoco.core.data.ExecutionData;
@@ -15,6 +17,12 @@ import org.objectweb.asm.Opcodes;
 
 /** JaCoCo's execution data in this process. */
 public final class Probes {
+  /** A prime that keeps the numbers of classes with similar names apart. */
+  private static final int PROBES_OF_CLASS = 8191;
+
+  /** The instrumented code writes here, and {@link #take} clears it. */
+  private static final ExecutionDataStore RECENT = new ExecutionDataStore();
+
   private static final ExecutionDataStore STORE = new ExecutionDataStore();
   private static final Set<String> INITIALIZED_ONCE = ConcurrentHashMap.newKeySet();
 
@@ -29,23 +37,45 @@ public final class Probes {
   /** Called by an instrumented class, with its {@link #key}, when it first runs. */
   public static synchronized boolean[] of(String key) {
     String[] parts = key.split(" ", 3);
-    return STORE.get(Long.parseLong(parts[0]), parts[2], Integer.parseInt(parts[1])).getProbes();
+    return RECENT.get(Long.parseLong(parts[0]), parts[2], Integer.parseInt(parts[1])).getProbes();
   }
 
   /** Forgets what has run. */
   public static synchronized void reset() {
+    RECENT.reset();
     STORE.reset();
     hitsWhenSaved = -1;
   }
 
   /** Like {@link #reset}, but keeps the lines of classes that are not initialized again. */
   public static synchronized void forgetCheck() {
-    for (ExecutionData data : STORE.getContents()) {
+    for (ExecutionData data : current().getContents()) {
       if (!INITIALIZED_ONCE.contains(data.getName())) {
         data.reset();
       }
     }
+    RECENT.reset();
     hitsWhenSaved = -1;
+  }
+
+  /**
+   * Returns a number for each probe that has run since the last call. Classes that are initialized
+   * once are left out, because their probes depend on what the process has run before.
+   */
+  public static synchronized List<Integer> take() {
+    List<Integer> taken = new ArrayList<>();
+    for (ExecutionData data : RECENT.getContents()) {
+      boolean[] probes = data.getProbes();
+      int count = INITIALIZED_ONCE.contains(data.getName()) ? 0 : probes.length;
+      for (int i = 0; i < count; i++) {
+        if (probes[i]) {
+          taken.add(data.getName().hashCode() * PROBES_OF_CLASS + i);
+        }
+      }
+    }
+    current();
+    RECENT.reset();
+    return taken;
   }
 
   static void noteClass(String name, int access) {
@@ -61,7 +91,7 @@ public final class Probes {
   /** Replaces the file if more code has run. The process may be killed at any time. */
   public static synchronized void save(Path file) throws IOException {
     long hits = 0;
-    for (ExecutionData data : STORE.getContents()) {
+    for (ExecutionData data : current().getContents()) {
       for (boolean probe : data.getProbes()) {
         hits += probe ? 1 : 0;
       }
@@ -74,7 +104,11 @@ public final class Probes {
     }
   }
 
-  static ExecutionDataStore current() {
+  /** Returns all that has run since the last reset. */
+  static synchronized ExecutionDataStore current() {
+    for (ExecutionData data : RECENT.getContents()) {
+      STORE.get(data.getId(), data.getName(), data.getProbes().length).merge(data);
+    }
     return STORE;
   }
 
