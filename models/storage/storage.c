@@ -332,12 +332,6 @@ static bool may_finish(struct storage *state,
             state, request, live == 0 ? PORT_NOT_FOUND : PORT_FAILED_PRECONDITION, replies);
         return false;
     }
-    if (condition_or_null != NULL && is_in_s3(state, resource) &&
-        failure_draw(state->env.world, AT_CONDITION) != NULL) {
-        storage_refuse(state, request, PORT_ABORTED, replies);
-        replies->items[replies->count - 1].status.causes[0].reason = S3_CONDITIONAL_CONFLICT;
-        return false;
-    }
     if (condition_or_null != NULL && *condition_or_null != live) {
         CLAUSE_APPLIES("GCS-05 GCS-06");
         COVER(state->env.world, STORAGE_CONDITION);
@@ -346,6 +340,12 @@ static bool may_finish(struct storage *state,
     }
     if (is_too_often(state, resource)) {
         storage_refuse(state, request, PORT_RESOURCE_EXHAUSTED, replies);
+        return false;
+    }
+    if (condition_or_null != NULL && is_in_s3(state, resource) &&
+        failure_draw(state->env.world, AT_CONDITION) != NULL) {
+        storage_refuse(state, request, PORT_ABORTED, replies);
+        replies->items[replies->count - 1].status.causes[0].reason = S3_CONDITIONAL_CONFLICT;
         return false;
     }
     return true;
