@@ -22,5 +22,8 @@ const char *kafka_api_name(struct text_pool *texts, int key)
             return text_copy(texts, name);
         }
     }
-    return key == 68 ? "ConsumerGroupHeartbeat" : text_format(texts, "API %d", key);
+    return key == KAFKA_CONSUMER_GROUP_HEARTBEAT  ? "ConsumerGroupHeartbeat"
+           : key == KAFKA_SHARE_GROUP_HEARTBEAT   ? "ShareGroupHeartbeat (share groups)"
+           : key == KAFKA_STREAMS_GROUP_HEARTBEAT ? "StreamsGroupHeartbeat (group.protocol=streams)"
+                                                  : text_format(texts, "API %d", key);
 }

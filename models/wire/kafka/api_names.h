@@ -4,6 +4,12 @@
 
 #include "sim/os/text.h"
 
+enum {
+    KAFKA_CONSUMER_GROUP_HEARTBEAT = 68,
+    KAFKA_SHARE_GROUP_HEARTBEAT = 76,
+    KAFKA_STREAMS_GROUP_HEARTBEAT = 88,
+};
+
 /* "Fetch", or "API 68" for a rare one. */
 const char *kafka_api_name(struct text_pool *texts, int key);
 

@@ -155,11 +155,11 @@ struct kafka_step kafka_exchange_start(struct text_pool *scratch,
                                   KAFKA_ITEMS_MAX,
                                   KAFKA_DECODED_MAX >> 20));
     }
-    if (exchange.request.reader.bytes.failed) {
-        return refuse(&exchange, "the request is malformed");
-    }
     if (exchange.request.unserved_or_null != NULL) {
         return refuse_unserved(&exchange, exchange.request.unserved_or_null);
+    }
+    if (exchange.request.reader.bytes.failed) {
+        return refuse(&exchange, "the request is malformed");
     }
     if (api->method_or_null == NULL) {
         return respond(&exchange,
@@ -238,8 +238,12 @@ struct kafka_step kafka_exchange_finish(struct text_pool *scratch,
     CHECK(exchange.api_or_null != NULL);
     const bool is_silent = wants_no_acknowledgement(&exchange);
     struct kafka_response response = {.listener = listener};
-    if (answer->status.count > 0) {
+    /* Reading a batch of records again would be dear. */
+    if (answer->status.count > 0 || exchange.api_or_null->method_or_null != &kafka_produce_method) {
         (void)read_body(&exchange);
+        response.keys = exchange.request.keys;
+    }
+    if (answer->status.count > 0) {
         response.error = error_of(&exchange, &answer->status);
         response.results = fail_each(scratch, exchange.request.partitions, response.error);
         if (response.error == BROKER_NONE) {

@@ -299,7 +299,40 @@ static void a_group_request_is_read_whole(void **state)
     text_pool_fini(&scratch);
 }
 
+static void a_consumer_may_use_only_flexible_versions(void **state)
+{
+    (void)state;
+    struct text_pool scratch = {0};
+    const struct bytes join = BYTES_LITERAL("\0\13\0\6\0\0\0\7\xff\xff\0" /* JoinGroup 6 */
+                                            "\2g\0\0\47\20\0\0\165\60\2m\0\2t\2\2r\2x\0\0");
+    assert_ptr_equal(kafka_exchange_start(&scratch, join, LISTENER).method, &kafka_join_method);
+
+    const struct bytes leave = BYTES_LITERAL("\0\15\0\4\0\0\0\7\xff\xff\0" /* LeaveGroup 4 */
+                                             "\2g\2\2m\0\0\0");
+    assert_bytes_equal(
+        kafka_exchange_finish(&scratch, leave, LISTENER, &(struct port_answer){0}).response,
+        BYTES_LITERAL("\0\0\0\7\0"
+                      "\0\0\0\0\0\0\2\2m\0\0\0\0\0"));
+
+    const struct bytes fetch = BYTES_LITERAL("\0\11\0\10\0\0\0\7\xff\xff\0" /* OffsetFetch 8 */
+                                             "\2\2g\0\0\1\0");
+    const struct kafka_group_request *request =
+        kafka_exchange_start(&scratch, fetch, LISTENER).payload;
+    assert_true(request->all_partitions && request->requires_stable);
+    const struct port_answer none = {.payload = &(struct kafka_results){}};
+    assert_bytes_equal(kafka_exchange_finish(&scratch, fetch, LISTENER, &none).response,
+                       BYTES_LITERAL("\0\0\0\7\0"
+                                     "\0\0\0\0\2\2g\1\0\0\0\0"));
+
+    const struct bytes of_two = BYTES_LITERAL("\0\11\0\10\0\0\0\7\xff\xff\0"
+                                              "\3\2g\0\0\2h\0\0\1\0");
+    assert_non_null(
+        strstr(kafka_exchange_start(&scratch, of_two, LISTENER).problem_or_null, "several groups"));
+    text_pool_fini(&scratch);
+}
+
 TEST_MAIN(kafka_exchange,
+          TEST(a_consumer_may_use_only_flexible_versions),
           TEST(a_group_request_is_read_whole),
           TEST(flexible_versions_are_served),
           TEST(what_real_clients_send_is_read),

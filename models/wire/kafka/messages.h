@@ -15,7 +15,7 @@ struct kafka_request {
     int16_t version;
     struct bytes topic;          /* the first that is named */
     struct port_list partitions; /* struct kafka_partition: all that are named, or one per topic */
-    struct port_texts keys;      /* of FindCoordinator */
+    struct port_texts keys;      /* that the response repeats, such as those of FindCoordinator */
     struct bytes sasl;           /* a mechanism, or a message of one */
     bool is_transactional;
     const struct port_method *method_or_null; /* if this version has another than its API */

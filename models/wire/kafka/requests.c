@@ -298,6 +298,7 @@ static struct port_list read_group_entries(struct kafka_request *request)
         *BUFFER_ADD(&entries, const void *) = entry;
         entry->name = kafka_read_string(&request->reader);
         entry->data = kafka_read_bytes(&request->reader);
+        kafka_skip_tags(&request->reader);
     }
     return finish_list(request, &entries);
 }
@@ -330,10 +331,29 @@ const void *kafka_read_heartbeat(struct kafka_request *request)
     return read_member(request, 3);
 }
 
+/* Newer versions have a list where older ones have one item. Only administrators name several. */
+static bool has_one_item(struct kafka_request *request, const char *remark)
+{
+    const bool has = kafka_read_count(&request->reader) == 1;
+    if (!has && !request->reader.bytes.failed) {
+        request->unserved_or_null = remark;
+    }
+    return has;
+}
+
 const void *kafka_read_leave_group(struct kafka_request *request)
 {
     struct kafka_group_request *leave = read_group(request);
-    leave->member_id = kafka_read_string(&request->reader);
+    if (request->version < 3) {
+        leave->member_id = kafka_read_string(&request->reader);
+    } else if (has_one_item(request, " for several members")) {
+        request->keys = read_strings(request, 2); /* the ids of the member and of its instance */
+        leave->member_id = request->keys.items[0];
+        if (leave->member_id.size == 0) {
+            request->unserved_or_null = " for an instance id alone";
+        }
+        kafka_skip_tags(&request->reader);
+    }
     return leave;
 }
 
@@ -400,11 +420,18 @@ const void *kafka_read_offset_commit(struct kafka_request *request)
 
 const void *kafka_read_offset_fetch(struct kafka_request *request)
 {
+    if (request->version >= 8 && !has_one_item(request, " for several groups")) {
+        return NULL;
+    }
     struct kafka_group_request *fetch = read_group(request);
+    request->keys = (struct port_texts){&fetch->group, 1};
     struct kafka_reader ahead = request->reader;
     fetch->all_partitions =
         ahead.is_flexible ? byte_reader_u8(&ahead.bytes) == 0 : kafka_read_i32(&ahead) == -1;
     fetch->partitions = read_partitions(request, NULL, NULL);
+    if (request->version >= 8) {
+        kafka_skip_tags(&request->reader);
+    }
     fetch->requires_stable = request->version >= 7 && byte_reader_u8(&request->reader.bytes) != 0;
     return fetch;
 }

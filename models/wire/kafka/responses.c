@@ -1,4 +1,5 @@
 /* Writes the bodies of responses. The cluster has one broker, which leads and coordinates everything. */
+#include "models/wire/kafka/api_names.h"
 #include "models/wire/kafka/batch.h"
 #include "models/wire/kafka/messages.h"
 
@@ -290,6 +291,9 @@ void kafka_write_api_versions(struct kafka_response *response)
     {key, (key) == 0 || (key) == 17 ? 0 : (oldest), newest},
 #include "models/wire/kafka/apis.def"
 #undef KAFKA_API
+        /* These are refused by name. Otherwise a client would give up without saying what it needs. */
+        {KAFKA_SHARE_GROUP_HEARTBEAT, 1, 1},
+        {KAFKA_STREAMS_GROUP_HEARTBEAT, 0, 0},
     };
     put(response, response->error, 2);
     kafka_write_count(&response->writer, ARRAY_COUNT(apis));
@@ -392,6 +396,15 @@ static void put_bytes(struct kafka_response *response, struct bytes data)
     buffer_append(&response->writer.bytes, data);
 }
 
+static void put_nullable(struct kafka_response *response, struct bytes text)
+{
+    if (text.size > 0) {
+        kafka_write_string(&response->writer, text);
+    } else {
+        kafka_write_null_string(&response->writer);
+    }
+}
+
 static const struct kafka_group_response *group_of(const struct kafka_response *response)
 {
     static const struct kafka_group_response none = {.generation = -1};
@@ -412,12 +425,11 @@ void kafka_write_join_group(struct kafka_response *response)
     for (uint32_t i = 0; i < joined->members.count; i++) {
         const struct kafka_group_entry *member = joined->members.items[i];
         kafka_write_string(writer, member->name);
-        if (response->version >= 5 && member->instance_id.size > 0) {
-            kafka_write_string(writer, member->instance_id);
-        } else if (response->version >= 5) {
-            kafka_write_null_string(writer);
+        if (response->version >= 5) {
+            put_nullable(response, member->instance_id);
         }
         put_bytes(response, member->data);
+        kafka_write_tags(writer);
     }
 }
 
@@ -427,9 +439,24 @@ void kafka_write_heartbeat(struct kafka_response *response)
     put(response, response->error, 2);
 }
 
+/* From version 3 on, a member that is unknown has that error for itself. */
 void kafka_write_leave_group(struct kafka_response *response)
 {
-    kafka_write_heartbeat(response);
+    if (response->version < 3) {
+        kafka_write_heartbeat(response);
+        return;
+    }
+    const bool is_of_member = response->error == BROKER_UNKNOWN_MEMBER_ID;
+    const bool has_member = is_of_member || response->error == BROKER_NONE;
+    put_throttle_since(response, 0);
+    put(response, has_member ? BROKER_NONE : response->error, 2);
+    kafka_write_count(&response->writer, has_member);
+    if (has_member) {
+        kafka_write_string(&response->writer, response->keys.items[0]);
+        put_nullable(response, response->keys.items[1]);
+        put(response, response->error, 2);
+        kafka_write_tags(&response->writer);
+    }
 }
 
 void kafka_write_sync_group(struct kafka_response *response)
@@ -519,8 +546,15 @@ static void write_committed(struct kafka_response *response, const struct kafka_
 void kafka_write_offset_fetch(struct kafka_response *response)
 {
     put_throttle_since(response, 3);
+    if (response->version >= 8) {
+        kafka_write_count(&response->writer, 1);
+        kafka_write_string(&response->writer, response->keys.items[0]);
+    }
     write_partitions(response, write_committed);
     put_since(response, 2, response->error, 2);
+    if (response->version >= 8) {
+        kafka_write_tags(&response->writer);
+    }
 }
 
 void kafka_write_add_offsets(struct kafka_response *response)
