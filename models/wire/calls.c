@@ -526,6 +526,23 @@ with_routing(struct text_pool *scratch, const struct call *call, const void *pay
     return append;
 }
 
+/* Otherwise the call has ended. */
+static bool accepts_fields(struct calls *calls, struct call *call, struct unread_fields unread)
+{
+    const char *method = call->route.method->name;
+    if (unread.unserved_or_null != NULL) {
+        refuse(calls,
+               call,
+               PORT_UNIMPLEMENTED,
+               text_format(calls->scratch, "%s: %s", method, unread.unserved_or_null));
+        return false;
+    }
+    if (unread.note_or_null != NULL) {
+        note(calls, text_format(calls->scratch, "%s: %s", method, unread.note_or_null));
+    }
+    return true;
+}
+
 static void take_message(struct calls *calls, struct call *call, struct bytes data)
 {
     struct text_pool *scratch = calls->scratch;
@@ -552,11 +569,8 @@ static void take_message(struct calls *calls, struct call *call, struct bytes da
                            SERVICE_DECODED_MAX >> 20));
         return;
     }
-    const struct served_service *service = calls->services.items[call->route.service];
-    const char *ignored =
-        service->ignored_fields_note == NULL ? NULL : service->ignored_fields_note(method);
-    if (ignored != NULL && port_encoded_size(wire, payload) < data.size) {
-        note(calls, ignored);
+    if (!accepts_fields(calls, call, unread_fields_find(scratch, wire, data))) {
+        return;
     }
     if (translation != NULL && translation->request != NULL) {
         payload = with_routing(scratch, call, translation->request(scratch, payload));
@@ -615,7 +629,7 @@ static bool take_rest(struct calls *calls, struct call *call, const struct http_
                    call,
                    PORT_INVALID_ARGUMENT,
                    words_printable(calls->scratch, bytes_of_text(rest.error_or_null)));
-        } else {
+        } else if (accepts_fields(calls, call, rest.unread)) {
             send_request(calls, call, rest.payload, rest.resource, rest.sender);
         }
         return true;

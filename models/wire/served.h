@@ -3,6 +3,7 @@
 #ifndef MODELS_WIRE_SERVED_H
 #define MODELS_WIRE_SERVED_H
 
+#include "models/wire/unread_fields.h"
 #include "models/wire/values.h"
 #include "sim/core/model.h"
 #include "sim/os/text.h"
@@ -49,6 +50,7 @@ struct rest_call {
     struct bytes resource;
     struct bytes sender; /* the operator, if the Java host names it */
     uint64_t context;    /* handed to rest_response */
+    struct unread_fields unread;
 };
 
 /* What a later write can do to a stored record. */
@@ -109,8 +111,6 @@ struct served_service {
     const char *destination_advice; /* for a client that calls nothing else, and names none */
     /* Where requests name only a database: the table of a resource in the journal. */
     struct bytes (*table_of)(struct bytes resource);
-    /* What to report when a request has fields that the method's tables lack; NULL: nothing. */
-    const char *(*ignored_fields_note)(const struct port_method *method);
     /* What to report about a request that the model will accept but not honour; or NULL. */
     const char *(*request_note)(struct text_pool *scratch,
                                 const struct port_method *method,

@@ -2,7 +2,8 @@
 
 The descriptors come from the pinned Python client libraries. A .def names the gRPC services
 that it stands for in comment lines " * api: SERVICE". Differences that the server translates
-are listed in ports.allow; an entry that matches nothing is an error too.
+are listed in ports.allow; an entry that matches nothing is an error too. Each field of a request
+that a table lacks must be in models/wire/unread_fields.def.
 """
 
 import argparse
@@ -128,12 +129,23 @@ def macros(path: Path) -> Iterator[tuple[str, list[str]]]:
         yield macro, [argument.strip() for argument in arguments.split(",")]
 
 
+def unread_fields() -> dict[str, set[str]]:
+    """By table: each field as NUMBER:NAME, or a star."""
+    listed: dict[str, set[str]] = {}
+    text = (ROOT / "models/wire/unread_fields.def").read_text()
+    for table, fields in re.findall(r'^\w+\((\w+), "([^"]*)"', text, flags=re.MULTILINE):
+        listed.setdefault(table, set()).update(fields.split())
+    return listed
+
+
 class Comparison:
     def __init__(self, paths: list[Path]) -> None:
         self.tables: dict[str, list[Field]] = {}
         self.seen: set[tuple[str, str]] = set()
         self.differences: dict[str, str] = {}
         self.field_count = 0
+        self.unread = unread_fields()
+        self.seen_in_requests: set[tuple[str, str]] = set()
         for path in paths:
             for macro, (owner, *arguments) in macros(path):
                 fields = self.tables.setdefault(owner, [])
@@ -174,6 +186,19 @@ class Comparison:
         if any(len(set(side)) != len(oneofs) for side in zip(*oneofs, strict=True)):
             self.differences[name] = f"groups its oneofs differently: {sorted(oneofs)}"
 
+    def request(self, name: str, descriptor: Any) -> None:
+        if (name, descriptor.full_name) in self.seen_in_requests:
+            return
+        self.seen_in_requests.add((name, descriptor.full_name))
+        by_number = {field.number: field for field in self.tables[name]}
+        for real in descriptor.fields:
+            ours = by_number.get(real.number)
+            label = f"{real.number}:{real.name.rstrip('_')}"
+            if ours is None and not self.unread.get(name, set()) & {label, "*"}:
+                self.differences[f"{name}.{real.name}"] = f"unread_fields.def lacks {label}"
+            elif ours and ours.message and real.message_type and ours.name.rstrip("_") == real.name.rstrip("_"):
+                self.request(ours.message, real.message_type)
+
     def port(self, path: Path, services: list[str]) -> None:
         real = {k: v for service in reversed(services) for k, v in google_methods(service).items()}
         for arguments in (arguments for macro, arguments in macros(path) if macro == "METHOD"):
@@ -188,6 +213,8 @@ class Comparison:
                     self.message(table[1:].removesuffix("_message"), descriptor)
                 elif descriptor.fields:
                     self.differences[place] = f"lacks {descriptor.full_name}"
+            if tables[0] != "NULL":
+                self.request(tables[0][1:].removesuffix("_message"), method.request)
 
 
 def check() -> int:

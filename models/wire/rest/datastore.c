@@ -72,6 +72,8 @@ struct rest_call datastore_rest_request(struct text_pool *scratch,
         call.error_or_null = "The body is no valid protobuf message.";
     } else {
         memcpy(payload, decoded, message->size);
+        call.unread =
+            is_protobuf ? unread_fields_find(scratch, message, request->body) : call.unread;
     }
     /* The field has the project's id, where other APIs have a resource name. */
     struct bytes project = call.resource;

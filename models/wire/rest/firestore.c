@@ -180,6 +180,7 @@ struct rest_call firestore_rest_request(struct text_pool *scratch,
         call.error_or_null = text_format(
             scratch, "Invalid JSON payload received: invalid value at \"%s\"", codec.bad_field);
     }
+    call.unread = codec.unread;
     json_decref(object);
     return call;
 }

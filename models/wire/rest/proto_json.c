@@ -74,7 +74,7 @@ static struct bytes snake_case(struct text_pool *scratch, struct bytes name)
     return byte_writer_view(&snake);
 }
 
-static bool is_spelling_of(const char *field, struct bytes name)
+bool proto_json_is_spelling(const char *field, struct bytes name)
 {
     for (size_t i = 0; i < name.size; i++, field++) {
         const bool is_upper = name.data[i] >= 'A' && name.data[i] <= 'Z';
@@ -89,7 +89,8 @@ static bool is_spelling_of(const char *field, struct bytes name)
 const struct port_field *proto_json_field(const struct port_message *message, struct bytes name)
 {
     for (uint16_t i = 0; i < message->field_count; i++) {
-        if (message->fields[i].number != 0 && is_spelling_of(message->fields[i].name, name)) {
+        if (message->fields[i].number != 0 &&
+            proto_json_is_spelling(message->fields[i].name, name)) {
             return &message->fields[i];
         }
     }
@@ -318,8 +319,11 @@ bool proto_json_read(struct proto_json *codec,
                      void *value)
 {
     for (void *at = json_object_iter(object); at != NULL; at = json_object_iter_next(object, at)) {
-        const struct port_field *field =
-            proto_json_field(message, bytes_of_text(json_object_iter_key(at)));
+        const struct bytes name = bytes_of_text(json_object_iter_key(at));
+        const struct port_field *field = proto_json_field(message, name);
+        if (field == NULL && !json_is_null(json_object_iter_value(at))) {
+            unread_fields_add_member(&codec->unread, codec->scratch, message, name);
+        }
         if (field != NULL &&
             !proto_json_read_field(codec, field, json_object_iter_value(at), value)) {
             return false;

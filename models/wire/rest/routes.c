@@ -123,6 +123,7 @@ struct rest_call rest_routes_request(const struct rest_api *api,
         if (read_body(&codec, route, request->body, payload) &&
             read_query(&codec, route->method->request, request->query, payload)) {
             set_resource(scratch, route, resource, payload);
+            call.unread = codec.unread;
         } else {
             call.error_or_null =
                 codec.bad_field == NULL

@@ -106,14 +106,6 @@ batch_response(struct text_pool *scratch, const void *payload, const struct rpc_
     return operation;
 }
 
-static const char *ignored_fields_note(const struct port_method *method)
-{
-    return method != &cloudtasks_create_queue_method
-               ? NULL
-               : "CreateQueue: queue settings were ignored; rate limits come from the "
-                 "model's options in the scenario";
-}
-
 static const struct translation translations[] = {
     {&tasks_v2_create_queue_method, create_queue_request, queue_response},
     {&tasks_v2_get_queue_method, NULL, queue_response},
@@ -144,7 +136,6 @@ const struct served_service served_cloudtasks = {
     .create = cloudtasks_creation,
     .record_key = task_record_key,
     .record_field = task_record_field,
-    .ignored_fields_note = ignored_fields_note,
     .rest_request = cloudtasks_rest_request,
     .rest_response = cloudtasks_rest_response,
 };
