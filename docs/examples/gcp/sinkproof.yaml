@@ -140,8 +140,10 @@ checks:
   tasks-create-anyway: {target: tasks-modes.sql, table: creating, survive: 3h, claim: CT-EO-6, expect: duplicates/*}
   tasks-assume-committed: {target: tasks-modes.sql, table: assuming, survive: 3h, claim: CT-EO-5a, expect: loss/*}
   tasks-drop: {target: tasks-modes.sql, table: dropping, survive: 3h, claim: CT-EO-5b, expect: loss/*}
-  tasks-short-retention: {target: tasks-modes.sql, table: patient, claim: CT-EO-7, expect: {refuses: tombstoneTtl is shorter}}
-  tasks-unverified: {target: tasks-modes.sql, table: unverified, survive: 2h, expect: duplicates/*}
+  tasks-short-retention:
+    {target: tasks-modes.sql, table: patient, set: model.tombstone_ttl=1h, claim: CT-EO-7, expect: {refuses: tombstoneTtl is shorter}}
+  tasks-unverified:
+    {target: tasks-modes.sql, table: unverified, set: model.tombstone_ttl=1h, survive: 2h, expect: duplicates/*}
 
   # From the Pub/Sub source to the exactly-once sink. The source may deliver a message twice.
   job: {target: GcpJob, run: true, records: scans.jsonl, guarantee: at-least-once}
