@@ -239,7 +239,10 @@ void failure_id_lines(const struct report_violation *violation, void *context, f
 {
     struct line line = {0};
     if (violation->cause_or_null != NULL) {
-        add(&line, "    finding: %s", violation->cause_or_null);
+        add(&line,
+            "    %s: %s",
+            violation->is_question ? "question" : "finding",
+            violation->cause_or_null);
         if (violation->runs > 0) {
             add(&line, ", in %" PRIu64 " run%s", violation->runs, violation->runs == 1 ? "" : "s");
         }
@@ -324,8 +327,15 @@ void failure_lines(const struct report_violation *violation, void *context, fail
     struct line line = {0};
     const struct report_summary *summary = &violation->summary;
     if (summary->title != NULL) {
-        add(&line, "  %c%s.", toupper((unsigned char)summary->title[0]), summary->title + 1);
-        finish(&line, FAILURE_PART_BROKEN, context, take);
+        add(&line,
+            "  %c%s%s",
+            toupper((unsigned char)summary->title[0]),
+            summary->title + 1,
+            violation->is_question ? "" : ".");
+        finish(&line,
+               violation->is_question ? FAILURE_PART_PLAIN : FAILURE_PART_BROKEN,
+               context,
+               take);
         failure_id_lines(violation, context, take);
         for (size_t i = 0; i < violation->assumption_count; i++) {
             take_fact("it needs: ", violation->assumptions[i].text, context, take);
@@ -333,7 +343,7 @@ void failure_lines(const struct report_violation *violation, void *context, fail
         take_fact("a library's bug: ", summary->library, context, take);
         take_fact("remedy: ", summary->remedy, context, take);
         take_short("",
-                   violation->message,
+                   violation->is_question ? NULL : violation->message,
                    violation->is_of_plan ? SIZE_MAX : SENTENCE_SHOWN,
                    context,
                    take);
@@ -353,8 +363,12 @@ void failure_lines(const struct report_violation *violation, void *context, fail
         failure_code_lines(violation, context, take);
         take_list(NULL, violation->known, violation->known_count, context, take);
         take_short("input: ", summary->row, ROW_SHOWN, context, take);
-        if (violation->is_of_plan) {
+        if (violation->is_of_plan ||
+            (violation->is_question && violation->outline_or_null == NULL)) {
             take_list(NULL, violation->notes, violation->note_count, context, take);
+        } else if (violation->is_question) {
+            take_events(violation, context, take);
+            take_settings(violation, context, take);
         } else {
             take_events(violation, context, take);
             take_oracles(violation, FAILURE_PART_PLAIN, context, take);
@@ -389,10 +403,11 @@ void failure_copy_lines(const struct report_violation *violation, void *context,
         finish(&line, FAILURE_PART_COMMAND, context, take);
     }
     if (violation->accept_or_null != NULL) {
+        add(&line, violation->is_question ? "    if the answer is yes, " : "    to accept it, ");
         if (violation->replaces_or_null == NULL) {
-            add(&line, "    to accept it, add this line to the file that --accept names:");
+            add(&line, "add this line to the file that --accept names:");
         } else {
-            add(&line, "    to accept it, replace %s with:", violation->replaces_or_null);
+            add(&line, "replace %s with:", violation->replaces_or_null);
         }
         finish(&line, FAILURE_PART_PLAIN, context, take);
         failure_accept_line(violation, context, take);

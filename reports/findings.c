@@ -2,6 +2,7 @@
 
 #include "reports/dead_tasks.h"
 #include "reports/matrix.h"
+#include "reports/pass.h"
 #include "sim/os/escape.h"
 
 #include <inttypes.h>
@@ -49,6 +50,53 @@ void report_judge_plan(struct report_run *run)
             run->as_expected = false;
         }
     }
+}
+
+struct report_violation report_of_question(struct text_pool *texts,
+                                           const struct report_question *question)
+{
+    static const char *const oracles[] = {REPORT_ORACLE_QUESTION};
+    struct report_source *source = NULL;
+    if (question->file != NULL) {
+        const char *slash = strrchr(question->file, '/');
+        const char *name = slash != NULL ? slash + 1 : question->file;
+        source = text_memory(texts, 1, sizeof *source);
+        *source = (struct report_source){question->file,
+                                         question->line,
+                                         question->line,
+                                         text_format(texts, "%s:%" PRIu32, name, question->line)};
+    }
+    return (struct report_violation){
+        .is_question = true,
+        .oracles = oracles,
+        .oracle_count = 1,
+        .subject = "the run",
+        .tape = "",
+        .decisive = "",
+        .command = "",
+        .message = question->text,
+        .cause_or_null = question->id,
+        .triggers_or_null = question->triggers,
+        .summary = {.title = question->text,
+                    .remedy = question->remedy,
+                    .expected = question->expected,
+                    .stored = question->stored},
+        .source_or_null = source,
+    };
+}
+
+void report_judge_questions(struct report_run *run)
+{
+    if (run->question_count > 0 && run->verdict == REPORT_HOLDS) {
+        run->verdict = REPORT_INCONCLUSIVE;
+        run->as_expected = false;
+    }
+}
+
+bool report_lacks_only_answers(const struct report_run *run)
+{
+    return run->question_count > 0 && run->verdict == REPORT_INCONCLUSIVE &&
+           run->shortfall_count == 0 && run->limited == 0;
 }
 
 bool report_has_causes(const struct report_run *run)
@@ -108,13 +156,16 @@ static void print_occurred(FILE *file, const struct report_accepted *accepted)
     }
 }
 
-/* A finding may have an entry that is too narrow for it. */
+/* A finding or question may have an entry that is too narrow for it. */
 static bool is_reported(const struct report_run *run, const char *cause)
 {
     bool is = false;
     for (size_t i = 0; i < run->violation_count; i++) {
         is |= run->violations[i].cause_or_null != NULL &&
               strcmp(run->violations[i].cause_or_null, cause) == 0;
+    }
+    for (size_t i = 0; i < run->question_count; i++) {
+        is |= strcmp(run->questions[i].cause_or_null, cause) == 0;
     }
     return is;
 }
@@ -149,16 +200,31 @@ static void print_ids(FILE *file, const struct report_run *run, const char *labe
     (void)fputs(count > 0 ? "\n" : "", file);
 }
 
+static void print_answers(FILE *file, const struct report_run *run)
+{
+    print_ids(file, run, "  answered:   ", true);
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        const struct report_accepted *answer = &run->accepted[i];
+        if (answer->narrower_or_null != NULL) {
+            report_pass_line(file,
+                             "too broad",
+                             "%s answers more than was asked; write %s",
+                             answer->cause,
+                             answer->narrower_or_null);
+        }
+    }
+}
+
 void report_accepted_brief(FILE *file, const struct report_run *run)
 {
     print_ids(file, run, "  accepted:   ", false);
-    print_ids(file, run, "  answered:   ", true);
+    print_answers(file, run);
     print_not_seen(file, run);
 }
 
 void report_accepted_lines(FILE *file, const struct report_run *run)
 {
-    print_ids(file, run, "  answered:   ", true);
+    print_answers(file, run);
     for (size_t i = 0; i < run->accepted_count; i++) {
         if (report_accepted_occurred(&run->accepted[i])) {
             print_occurred(file, &run->accepted[i]);

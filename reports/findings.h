@@ -28,7 +28,7 @@ void report_accepted_clause(FILE *file, const struct report_run *run);
 /* A line for each entry of the file, and one on the runs that they affected. */
 void report_accepted_lines(FILE *file, const struct report_run *run);
 
-/* Only the ids, in at most three lines. */
+/* Only the ids, and the answers that could be narrower. */
 void report_accepted_brief(FILE *file, const struct report_run *run);
 
 /* In place of an oracle, for a finding of a job's plan. */
@@ -36,5 +36,18 @@ void report_accepted_brief(FILE *file, const struct report_run *run);
 
 /* Make the verdict "fails" if there is such a finding. No count of runs shows it. */
 void report_judge_plan(struct report_run *run);
+
+/* Likewise for a question. */
+#define REPORT_ORACLE_QUESTION "question"
+
+/* A question as a finding without a run. It borrows the texts. */
+struct report_violation report_of_question(struct text_pool *texts,
+                                           const struct report_question *question);
+
+/* Take the verdict from a run that would hold, if it has an open question. */
+void report_judge_questions(struct report_run *run);
+
+/* Whether only its open questions stand between a run and a pass. */
+bool report_lacks_only_answers(const struct report_run *run);
 
 #endif

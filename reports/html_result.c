@@ -101,7 +101,7 @@ static void write_diagrams(FILE *file, const struct report_violation *violation,
     if (violation->passing_or_null != NULL) {
         (void)snprintf(id, sizeof id, "passes-%zu", index);
         html_timeline_folded(file, violation->passing_or_null, id, "passes");
-    } else {
+    } else if (!violation->is_question) {
         (void)fputs("<p class=\"aside\">No similar run that passes was found.</p>", file);
     }
     (void)fputs("</div>\n", file);
@@ -158,7 +158,7 @@ write_summary(FILE *file, const struct report_violation *violation, report_quote
         (void)fputs("</h2>\n", file);
     }
     (void)fputs("<dl class=\"facts\">\n", file);
-    write_fact(file, "Finding", violation->cause_or_null);
+    write_fact(file, violation->is_question ? "Question" : "Finding", violation->cause_or_null);
     write_fact(file, "Triggers", violation->triggers_or_null);
     for (size_t i = 0; i < violation->assumption_count; i++) {
         write_item(
@@ -167,9 +167,9 @@ write_summary(FILE *file, const struct report_violation *violation, report_quote
     write_items(file, "Known bug", violation->known, violation->known_count);
     write_fact(file,
                violation->is_of_plan ? "In the plan" : "In this run",
-               summary->title == NULL ? NULL
-               : outline != NULL      ? outline->message
-                                      : violation->message);
+               summary->title == NULL || violation->is_question ? NULL
+               : outline != NULL                                ? outline->message
+                                                                : violation->message);
     write_fact(file,
                "Unconfirmed",
                violation->is_unconfirmed
@@ -189,7 +189,8 @@ write_summary(FILE *file, const struct report_violation *violation, report_quote
     write_sources(file, "In the code", violation->related, violation->related_count);
     write_sources(
         file, "Ran only in the failing run", violation->suspects, violation->suspect_count);
-    write_fact(file, "Decided by", violation->failing_or_null == NULL ? violation->decisive : NULL);
+    const bool has_no_diagram = violation->failing_or_null == NULL && !violation->is_question;
+    write_fact(file, "Decided by", has_no_diagram ? violation->decisive : NULL);
     (void)fputs("</dl>\n", file);
     write_block(file,
                 "The changes of its key, as the destination applied them",
@@ -213,25 +214,17 @@ void report_html_finding(FILE *file,
     write_block(file, "The sink's blocked thread", violation->stack, violation->stack_count);
     write_block(file, "To repeat it", &violation->command, 1);
     (void)fputs("<dl class=\"facts\">\n", file);
-    write_fact(file, "Oracle", violation->oracles[0]);
+    if (violation->is_question) {
+        (void)fputs("<dt>If the answer is yes</dt><dd><code>sinkproof accept ", file);
+        html_text(file, violation->cause_or_null);
+        (void)fputs(" REASON</code></dd>\n", file);
+    } else {
+        write_fact(file, "Oracle", violation->oracles[0]);
+    }
     write_fact(file, "Settings", violation->settings_or_null);
     write_items(file, "Faults and other choices", violation->choices, violation->choice_count);
     write_items(file, "Notes", violation->notes, violation->note_count);
     (void)fputs("</dl>\n</section>\n", file);
-}
-
-static void write_question(FILE *file, const struct report_question *question)
-{
-    (void)fputs("<section class=\"story\">\n", file);
-    write_element(file, "h2", question->text);
-    (void)fputs("<dl class=\"facts\">\n", file);
-    write_fact(file, "Question", question->id);
-    write_fact(file, "Expected row", question->expected);
-    write_fact(file, "Stored row", question->stored);
-    write_fact(file, "Remedy", question->remedy);
-    (void)fputs("<dt>To answer it</dt><dd><code>sinkproof accept ", file);
-    html_text(file, question->id);
-    (void)fputs(" REASON</code></dd>\n</dl>\n</section>\n", file);
 }
 
 static void write_conditions(FILE *file, const struct report_run *run)
@@ -319,8 +312,8 @@ bool report_html_result(FILE *file, const struct report_run *run, report_quoter 
             report_html_finding(file, &run->violations[i], i, quote_or_null);
         }
     }
-    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
-        write_question(file, at);
+    for (size_t i = 0; i < run->question_count; i++) {
+        report_html_finding(file, &run->questions[i], run->violation_count + i, quote_or_null);
     }
     if (run->scope_or_null != NULL) {
         report_windows_html(file, run->scope_or_null->windows_or_null);
@@ -332,7 +325,7 @@ bool report_html_result(FILE *file, const struct report_run *run, report_quoter 
         report_checklist_html(file, run->scope_or_null->checklist_or_null);
     }
     (void)fputs("</main>\n<footer>\n", file);
-    if (run->violation_count > 0 || run->diagram_or_null != NULL) {
+    if (run->violation_count + run->question_count > 0 || run->diagram_or_null != NULL) {
         html_legend(file);
     }
     (void)fputs("</footer>\n</body>\n</html>\n", file);

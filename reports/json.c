@@ -180,6 +180,7 @@ static json_t *accepted_json(const struct report_run *run, bool *ok)
         if (run->accepted[i].is_of_plan) {
             put_bool(&builder, "in_plan", true);
         }
+        put_optional(&builder, "narrower", run->accepted[i].narrower_or_null);
         if (run->accepted[i].is_answer) {
             put_bool(&builder, "answers", true);
         }
@@ -188,16 +189,26 @@ static json_t *accepted_json(const struct report_run *run, bool *ok)
     return list;
 }
 
+static json_t *
+detail_json(const struct report_run *run, const struct report_violation *violation, bool *ok);
+
 static json_t *questions_json(const struct report_run *run, bool *ok)
 {
     json_t *list = json_array();
-    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
+    for (const struct report_violation *at = run->questions;
+         at < run->questions + run->question_count;
+         at++) {
         const struct builder builder = builder_in(ok);
-        put_text(&builder, "question", at->id);
-        put_text(&builder, "text", at->text);
-        put_optional(&builder, "expected", at->expected);
-        put_optional(&builder, "stored", at->stored);
-        put_optional(&builder, "remedy", at->remedy);
+        put_text(&builder, "question", at->cause_or_null);
+        put_text(&builder, "text", at->message);
+        put_optional(&builder, "expected", at->summary.expected);
+        put_optional(&builder, "stored", at->summary.stored);
+        put_optional(&builder, "remedy", at->summary.remedy);
+        put_triggers(&builder, at->triggers_or_null, ok);
+        put_seed(&builder, "seed", at->seed);
+        put_text(&builder, "tape", at->tape);
+        put_count(&builder, "deviations", at->deviations);
+        put(&builder, "details", detail_json(run, at, ok));
         append(list, builder.object, ok);
     }
     return list;
@@ -222,9 +233,9 @@ static json_t *run_json(const struct report_run *run, bool *ok)
     put_count(&builder, "counted", run->counted);
     put_count(&builder, "events", run->events);
     put_text(&builder, "expected", report_verdict_name(run->expected));
-    put_text(&builder, "verdict", report_verdict_name(run->verdict));
+    put_text(&builder, "verdict", report_verdict_name_of(run));
     put(&builder, "violations", violations_json(run, ok));
-    if (run->questions != NULL) {
+    if (run->question_count > 0) {
         put(&builder, "questions", questions_json(run, ok));
     }
     if (run->accepted_count > 0) {
@@ -339,76 +350,77 @@ static json_t *premises_json(const struct report_premises *premises, bool *ok)
     return builder.object;
 }
 
-static json_t *details_json(const struct report_run *run, bool *ok)
+static json_t *
+detail_json(const struct report_run *run, const struct report_violation *violation, bool *ok)
 {
     char fingerprint[FAILURE_FINGERPRINT_SIZE];
+    const struct builder builder = builder_in(ok);
+    put_count(&builder, "deviations_found", violation->deviations_found);
+    put_text(&builder, "decisive", violation->decisive);
+    put_text(&builder, "command", violation->command);
+    put_lines(&builder, "chain", violation->chain, violation->chain_count);
+    failure_fingerprint(run->scenario, violation, fingerprint);
+    put_text(&builder, "fingerprint", fingerprint);
+    if (violation->novelty != REPORT_NOVELTY_NONE) {
+        put_text(&builder, "novelty", report_novelty_name(violation->novelty));
+    }
+    put_optional(&builder, "run", violation->run_or_null);
+    put_optional(&builder, "blame", report_blame_name(violation->blame));
+    if (violation->change_or_null != NULL) {
+        put(&builder, "change", change_json(violation->change_or_null, ok));
+    }
+    put_optional(&builder, "chain_of", violation->chain_of_or_null);
+    put_optional(&builder, "class", violation->class_or_null);
+    put_optional(&builder, "settings", violation->settings_or_null);
+    put_lines(&builder, "known_bug", violation->known, violation->known_count);
+    put_optional(&builder, "accept", violation->accept_or_null);
+    put_optional(&builder, "replaces", violation->replaces_or_null);
+    put_lines(&builder, "notes", violation->notes, violation->note_count);
+    put_lines(&builder, "exception", violation->exception, violation->exception_count);
+    put_lines(&builder, "stack", violation->stack, violation->stack_count);
+    put_optional(&builder, "call", violation->harm_or_null);
+    put_optional(&builder, "title", violation->summary.title);
+    put_optional(&builder, "why", violation->summary.why);
+    put_optional(&builder, "remedy", violation->summary.remedy);
+    put_optional(&builder, "row", violation->summary.row);
+    put_optional(&builder, "logged", violation->summary.logged);
+    put_optional(&builder, "needs", violation->summary.needs);
+    put_optional(&builder, "first_difference", violation->summary.parting);
+    put_optional(&builder, "library", violation->summary.library);
+    put_optional(&builder, "expected_row", violation->summary.expected);
+    put_optional(&builder, "stored_row", violation->summary.stored);
+    if (violation->summary.premises.count > 0) {
+        put(&builder, "premises", premises_json(&violation->summary.premises, ok));
+    }
+    if (violation->outline_or_null != NULL) {
+        put(&builder, "outline", outline_json(violation->outline_or_null, ok));
+    }
+    if (violation->summary.history_count > 0) {
+        put_lines(
+            &builder, "key_history", violation->summary.history, violation->summary.history_count);
+    }
+    if (violation->summary.is_injected) {
+        put_bool(&builder, "after_injected_error", true);
+    }
+    if (violation->source_or_null != NULL) {
+        put(&builder, "source", source_json(violation->source_or_null, ok));
+    }
+    if (violation->related_count > 0) {
+        put(&builder, "related", sources_json(violation->related, violation->related_count, ok));
+    }
+    if (violation->suspect_count > 0) {
+        put(&builder,
+            "ran_only_here",
+            sources_json(violation->suspects, violation->suspect_count, ok));
+    }
+    return builder.object;
+}
+
+static json_t *details_json(const struct report_run *run, bool *ok)
+{
     json_t *details = json_array();
     for (size_t i = 0; i < run->violation_count; i++) {
-        const struct report_violation *violation = &run->violations[i];
-        const struct builder builder = builder_in(ok);
-        put_count(&builder, "deviations_found", violation->deviations_found);
-        put_text(&builder, "decisive", violation->decisive);
-        put_text(&builder, "command", violation->command);
-        put_lines(&builder, "chain", violation->chain, violation->chain_count);
-        failure_fingerprint(run->scenario, violation, fingerprint);
-        put_text(&builder, "fingerprint", fingerprint);
-        if (violation->novelty != REPORT_NOVELTY_NONE) {
-            put_text(&builder, "novelty", report_novelty_name(violation->novelty));
-        }
-        put_optional(&builder, "run", violation->run_or_null);
-        put_optional(&builder, "blame", report_blame_name(violation->blame));
-        if (violation->change_or_null != NULL) {
-            put(&builder, "change", change_json(violation->change_or_null, ok));
-        }
-        put_optional(&builder, "chain_of", violation->chain_of_or_null);
-        put_optional(&builder, "class", violation->class_or_null);
-        put_optional(&builder, "settings", violation->settings_or_null);
-        put_lines(&builder, "known_bug", violation->known, violation->known_count);
-        put_optional(&builder, "accept", violation->accept_or_null);
-        put_optional(&builder, "replaces", violation->replaces_or_null);
-        put_lines(&builder, "notes", violation->notes, violation->note_count);
-        put_lines(&builder, "exception", violation->exception, violation->exception_count);
-        put_lines(&builder, "stack", violation->stack, violation->stack_count);
-        put_optional(&builder, "call", violation->harm_or_null);
-        put_optional(&builder, "title", violation->summary.title);
-        put_optional(&builder, "why", violation->summary.why);
-        put_optional(&builder, "remedy", violation->summary.remedy);
-        put_optional(&builder, "row", violation->summary.row);
-        put_optional(&builder, "logged", violation->summary.logged);
-        put_optional(&builder, "needs", violation->summary.needs);
-        put_optional(&builder, "first_difference", violation->summary.parting);
-        put_optional(&builder, "library", violation->summary.library);
-        put_optional(&builder, "expected_row", violation->summary.expected);
-        put_optional(&builder, "stored_row", violation->summary.stored);
-        if (violation->summary.premises.count > 0) {
-            put(&builder, "premises", premises_json(&violation->summary.premises, ok));
-        }
-        if (violation->outline_or_null != NULL) {
-            put(&builder, "outline", outline_json(violation->outline_or_null, ok));
-        }
-        if (violation->summary.history_count > 0) {
-            put_lines(&builder,
-                      "key_history",
-                      violation->summary.history,
-                      violation->summary.history_count);
-        }
-        if (violation->summary.is_injected) {
-            put_bool(&builder, "after_injected_error", true);
-        }
-        if (violation->source_or_null != NULL) {
-            put(&builder, "source", source_json(violation->source_or_null, ok));
-        }
-        if (violation->related_count > 0) {
-            put(&builder,
-                "related",
-                sources_json(violation->related, violation->related_count, ok));
-        }
-        if (violation->suspect_count > 0) {
-            put(&builder,
-                "ran_only_here",
-                sources_json(violation->suspects, violation->suspect_count, ok));
-        }
-        append(details, builder.object, ok);
+        append(details, detail_json(run, &run->violations[i], ok), ok);
     }
     return details;
 }

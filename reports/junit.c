@@ -2,7 +2,6 @@
 
 #include "reports/failure.h"
 #include "reports/findings.h"
-#include "reports/question.h"
 #include "sim/os/escape.h"
 
 #include <inttypes.h>
@@ -98,7 +97,7 @@ static enum case_state property_state(const struct report_run *run, const char *
 static enum case_state verdict_state(const struct report_run *run)
 {
     const bool is_told = run->violation_count > 0 && is_failure(run);
-    if (run->as_expected || question_is_all_that_lacks(run) ||
+    if (run->as_expected || report_lacks_only_answers(run) ||
         (is_told && run->verdict != REPORT_INCONCLUSIVE)) {
         return CASE_PASSED;
     }
@@ -150,8 +149,8 @@ static struct totals totals_of(const struct report_run *run)
     for (size_t i = 0; i < run->not_judged_count; i++) {
         count_case(&totals, CASE_SKIPPED);
     }
-    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
-        count_case(&totals, CASE_FAILED);
+    for (size_t i = 0; i < run->question_count; i++) {
+        count_case(&totals, finding_state(run, &run->questions[i]));
     }
     count_case(&totals, verdict_state(run));
     return totals;
@@ -203,8 +202,10 @@ static void write_violation(FILE *file, const struct report_violation *violation
     (void)fputs("      <failure", file);
     write_attribute(file, "type", violation->oracles[0]);
     (void)fputs(" message=\"", file);
-    escape_xml_attribute(file, violation->subject);
-    (void)fputs(": ", file);
+    if (!violation->is_question) {
+        escape_xml_attribute(file, violation->subject);
+        (void)fputs(": ", file);
+    }
     escape_xml_attribute(file, violation->message);
     (void)fputs("\">", file);
     failure_lines(violation, file, take_line);
@@ -261,17 +262,6 @@ write_accepted(FILE *file, const struct report_run *run, const struct report_acc
         (void)fputs(">\n      <system-out>accepted, but it did not occur</system-out>\n", file);
     }
     (void)fputs("    </testcase>\n", file);
-}
-
-static void
-write_question(FILE *file, const struct report_run *run, const struct report_question *question)
-{
-    open_case(file, run->scenario, question->id, run->profile);
-    (void)fputs(">\n      <failure type=\"question\"", file);
-    write_attribute(file, "message", question->text);
-    (void)fputc('>', file);
-    question_lines(question, file, take_line);
-    (void)fputs("\n      </failure>\n    </testcase>\n", file);
 }
 
 static void write_reasons(FILE *file, const struct report_run *run)
@@ -352,7 +342,7 @@ static void write_suite(FILE *file, const struct report_run *run)
     write_number_property(file, "counted", run->counted);
     write_number_property(file, "with a violation", run->violating);
     write_text_property(file, "expected", report_verdict_name(run->expected));
-    write_text_property(file, "verdict", report_verdict_name(run->verdict));
+    write_text_property(file, "verdict", report_verdict_name_of(run));
     (void)fprintf(
         file, "      <property name=\"digest\" value=\"0x%016" PRIx64 "\"/>\n", run->digest);
     (void)fputs("    </properties>\n", file);
@@ -373,8 +363,8 @@ static void write_suite(FILE *file, const struct report_run *run)
     for (size_t i = 0; i < run->not_judged_count; i++) {
         write_not_judged(file, run, run->not_judged[i]);
     }
-    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
-        write_question(file, run, at);
+    for (size_t i = 0; i < run->question_count; i++) {
+        write_finding(file, run, &run->questions[i]);
     }
     write_verdict(file, run);
     (void)fputs("  </testsuite>\n", file);

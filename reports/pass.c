@@ -368,7 +368,17 @@ static void print_judged(FILE *file, const struct report_run *run)
     }
 }
 
-void report_pass_lines(FILE *file, const struct report_run *run, bool is_brief)
+/* A worker may drop such a message in silence, and that is no finding. */
+static void print_bad_messages(FILE *file, const struct report_run *run)
+{
+    for (size_t i = 0; i < run->condition_count; i++) {
+        if (strcmp(run->conditions[i].name, "bad-messages") == 0) {
+            report_pass_line(file, "not judged", "whether a malformed or rejected message is kept");
+        }
+    }
+}
+
+static void print_extent(FILE *file, const struct report_run *run, bool is_brief)
 {
     const struct report_scope *scope = run->scope_or_null;
     report_pass_covers(file, scope);
@@ -376,6 +386,24 @@ void report_pass_lines(FILE *file, const struct report_run *run, bool is_brief)
     (is_brief ? report_windows_brief : report_windows_text)(file, scope->windows_or_null);
     report_pass_breaches(file, run);
     print_limits(file, run);
+}
+
+static void print_program(FILE *file, const struct report_run *run, bool is_brief)
+{
+    const struct report_scope *scope = run->scope_or_null;
+    print_settings(file, run);
+    print_code_run(file, scope);
+    print_never_ran(file, scope);
+    if (!is_brief) {
+        print_restarts(file, scope);
+    }
+    print_stops(file, run);
+    print_notes(file, scope, is_brief);
+}
+
+static void print_fixed(FILE *file, const struct report_run *run, bool is_brief)
+{
+    const struct report_scope *scope = run->scope_or_null;
     if (!is_brief || scope->checklist_or_null == NULL) {
         report_pass_tried(file, scope);
     }
@@ -385,17 +413,32 @@ void report_pass_lines(FILE *file, const struct report_run *run, bool is_brief)
         report_checklist_summary(file, scope->checklist_or_null);
     }
     print_each(file, "not tested", scope->gaps, scope->gap_count);
-    print_settings(file, run);
-    print_code_run(file, scope);
-    print_never_ran(file, scope);
-    if (!is_brief) {
-        print_restarts(file, scope);
+    print_bad_messages(file, run);
+}
+
+void report_pass_own_lines(FILE *file, const struct report_run *run)
+{
+    print_extent(file, run, true);
+    print_program(file, run, true);
+}
+
+void report_pass_fixed_lines(FILE *file, const struct report_run *run)
+{
+    print_fixed(file, run, true);
+}
+
+void report_pass_lines(FILE *file, const struct report_run *run, bool is_brief)
+{
+    if (is_brief) {
+        report_pass_own_lines(file, run);
+        report_pass_fixed_lines(file, run);
+        return;
     }
-    print_stops(file, run);
-    print_notes(file, scope, is_brief);
-    if (!is_brief) {
-        (void)fprintf(file,
-                      "  --verbose lists the other conditions, %sand all that was not tested.\n",
-                      scope->never_ran_count > PLACES_SHOWN ? "more code that never ran, " : "");
-    }
+    print_extent(file, run, false);
+    print_fixed(file, run, false);
+    print_program(file, run, false);
+    (void)fprintf(file,
+                  "  --verbose lists the other conditions, %sand all that was not tested.\n",
+                  run->scope_or_null->never_ran_count > PLACES_SHOWN ? "more code that never ran, "
+                                                                     : "");
 }

@@ -26,8 +26,12 @@ void report_pass_terms(FILE *file, const struct report_run *run);
 /* A line for each condition that the runs did not keep. */
 void report_pass_breaches(FILE *file, const struct report_run *run);
 
-/* All lines below the verdict. The weightiest come first, since a brief pass may be cut short. */
+/* All lines below the verdict. */
 void report_pass_lines(FILE *file, const struct report_run *run, bool is_brief);
+
+/* The two parts of a brief pass: what concerns this program, and what any check with these flags would say. */
+void report_pass_own_lines(FILE *file, const struct report_run *run);
+void report_pass_fixed_lines(FILE *file, const struct report_run *run);
 
 /* All the code that never ran, a line for each place. */
 void report_pass_never_ran(FILE *file, const struct report_scope *scope);

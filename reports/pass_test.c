@@ -82,8 +82,10 @@ static void a_brief_pass_keeps_what_limits_it(void **state)
                "  window:     an hour\n"
                "  LIFTED:     no-zombies, by --without\n"
                "  not tested: only keys\n"
+               "  not tested: whether commits stay\n"
+               "  not tested: whether it restores\n"
                "  tried: ");
-    assert_has(text, "  not tested: large rows\n  not tested: whether commits stay\n");
+    assert_has(text, "  not tested: large rows\n");
     assert_null(strstr(text, "it threw"));
     free(text);
 }

@@ -1,8 +1,7 @@
 /* An open question withholds the verdict, and has a place in every format.
  * link: product reports/report_testkit
  */
-#include "reports/question.h"
-
+#include "reports/findings.h"
 #include "reports/html_result.h"
 #include "reports/json.h"
 #include "reports/junit.h"
@@ -15,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-static void every_format_has_the_id_and_the_rows(void **state)
+static void every_format_has_the_id_the_rows_and_the_line(void **state)
 {
     (void)state;
     struct text_pool texts = {0};
@@ -33,13 +32,18 @@ static void every_format_has_the_id_and_the_rows(void **state)
                              .shard_count = 1,
                              .crashes.name = "crashes",
                              .scope_or_null = &scope};
-    questions_add(&texts,
-                  &run.questions,
-                  (struct report_question){.id = "changes/orders.a b",
-                                           .text = "May <b> change?",
-                                           .expected = "tries=1",
-                                           .stored = "tries=2"});
-    question_withhold_verdict(&run);
+    const struct report_violation question = report_of_question(
+        &texts,
+        &(struct report_question){.id = question_id(&texts, "changes/orders.a b"),
+                                  .text = "May <b> change?",
+                                  .expected = "tries=1",
+                                  .stored = "tries=2",
+                                  .triggers = "redelivery,rejected",
+                                  .file = "shop/worker.py",
+                                  .line = 12});
+    run.questions = &question;
+    run.question_count = 1;
+    report_judge_questions(&run);
     assert_int_equal(run.verdict, REPORT_INCONCLUSIVE);
     assert_string_equal(report_verdict_words(&run), "no verdict");
     FILE *files[] = {tmpfile(), tmpfile(), tmpfile(), tmpfile(), tmpfile(), tmpfile()};
@@ -56,6 +60,8 @@ static void every_format_has_the_id_and_the_rows(void **state)
         assert_non_null(strstr(text, "changes/orders.a-b"));
         assert_non_null(strstr(text, "tries=1"));
         assert_non_null(strstr(text, "tries=2"));
+        assert_non_null(strstr(text, "redelivery"));
+        assert_non_null(strstr(text, "worker.py:12"));
         assert_int_equal(strstr(text, "<b> change") != NULL, i < 3);
         free(text);
     }
@@ -76,5 +82,5 @@ static void different_names_get_different_ids(void **state)
 }
 
 TEST_MAIN(question,
-          TEST(every_format_has_the_id_and_the_rows),
+          TEST(every_format_has_the_id_the_rows_and_the_line),
           TEST(different_names_get_different_ids))

@@ -16,19 +16,24 @@ const char *report_verdict_name(enum report_verdict verdict)
     return names[verdict];
 }
 
-const char *report_verdict_words(const struct report_run *run)
+const char *report_verdict_name_of(const struct report_run *run)
 {
     const struct report_scope *scope = run->scope_or_null;
-    if (run->verdict == REPORT_INCONCLUSIVE && run->questions != NULL) {
+    return run->verdict == REPORT_HOLDS && scope != NULL &&
+                   (scope->is_shortened || run->shard_count > 1)
+               ? REPORT_NO_FINDING
+               : report_verdict_name(run->verdict);
+}
+
+const char *report_verdict_words(const struct report_run *run)
+{
+    if (run->verdict == REPORT_INCONCLUSIVE && run->question_count > 0) {
         return "no verdict";
     }
     if (run->verdict == REPORT_NO_VIOLATION) {
         return "no violation observed";
     }
-    return run->verdict == REPORT_HOLDS && scope != NULL &&
-                   (scope->is_shortened || run->shard_count > 1)
-               ? "no finding"
-               : report_verdict_name(run->verdict);
+    return report_verdict_name_of(run);
 }
 
 const char *report_way_name(enum report_way way)

@@ -176,8 +176,9 @@ struct report_violation {
     const char *triggers_or_null; /* with commas between them; results up to 0.5.0 have none */
     const char *replaces_or_null; /* the entry whose place that line takes */
     bool is_of_plan;              /* the job's plan shows it; it has no run */
-    bool is_saved;                /* its run is a saved failure, which run_or_null names */
-    bool is_unconfirmed;          /* an interrupt left no time to repeat its run */
+    bool is_question;    /* only the user can tell whether it is harm; its title is the question */
+    bool is_saved;       /* its run is a saved failure, which run_or_null names */
+    bool is_unconfirmed; /* an interrupt left no time to repeat its run */
 };
 
 /* An entry of the user's file of accepted findings. */
@@ -190,6 +191,7 @@ struct report_accepted {
     const char *triggers_or_null; /* with which it occurred */
     bool is_narrow;               /* it lists triggers */
     bool is_answer;               /* to a question that this check would ask */
+    const char *narrower_or_null; /* the start of a line that answers no more than was asked */
 };
 
 /* A named condition under which a guarantee was checked. */
@@ -371,9 +373,10 @@ struct report_run {
     const struct report_timeline *diagram_or_null; /* of a single run without a violation */
     const struct report_accepted *accepted;
     size_t accepted_count;
-    struct report_question *questions; /* the open ones; NULL if there are none */
-    uint64_t accepted_runs;            /* violating, with accepted findings only */
-    uint64_t cut_short;                /* of these, runs in which the job did not finish */
+    const struct report_violation *questions; /* the open ones */
+    size_t question_count;
+    uint64_t accepted_runs; /* violating, with accepted findings only */
+    uint64_t cut_short;     /* of these, runs in which the job did not finish */
 };
 
 static inline const char *report_title(const struct report_run *run)
@@ -384,6 +387,10 @@ static inline const char *report_title(const struct report_run *run)
 
 /* The verdict for people. A check says "holds" only if it was a whole one. */
 const char *report_verdict_words(const struct report_run *run);
+
+/* The same for programs: the name of the verdict, or REPORT_NO_FINDING. */
+#define REPORT_NO_FINDING "no finding"
+const char *report_verdict_name_of(const struct report_run *run);
 
 /* What a sweep found of what an earlier one had found. */
 struct report_old_failure {

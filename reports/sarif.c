@@ -2,7 +2,6 @@
 
 #include "reports/failure.h"
 #include "reports/findings.h"
-#include "reports/question.h"
 #include "sim/os/escape.h"
 
 #include <jansson.h>
@@ -245,7 +244,7 @@ facts_json(const struct report_run *run, const struct report_violation *violatio
     (void)snprintf(seed, sizeof seed, "%" PRIu64, violation->seed);
     put(facts, "profile", text(run->profile));
     if (violation->cause_or_null != NULL) {
-        put(facts, "finding", text(violation->cause_or_null));
+        put(facts, violation->is_question ? "question" : "finding", text(violation->cause_or_null));
     }
     put(facts, "subject", text(violation->subject));
     put(facts, "seed", text(seed));
@@ -278,7 +277,7 @@ static json_t *violation_json(const struct report_sarif *sarif,
     const struct object result =
         result_in(sarif, run, violation->oracles[0], violation->source_or_null, ok);
     failure_lines(violation, &lines, take_line);
-    put(result, "level", text("error"));
+    put(result, "level", text(violation->is_question ? "warning" : "error"));
     put(result, "message", message(lines == NULL ? "" : lines, ok));
     free(lines);
     if (violation->related_count > 0) {
@@ -318,26 +317,6 @@ static json_t *accepted_json(const struct report_sarif *sarif,
     put(result, "partialFingerprints", one(FINDING_ID, text(fingerprint), ok));
     put(result, "suppressions", suppressions);
     put(result, "properties", one("finding", text(accepted->cause), ok));
-    return result.json;
-}
-
-static json_t *question_json(const struct report_sarif *sarif,
-                             const struct report_run *run,
-                             const struct report_question *question,
-                             bool *ok)
-{
-    char fingerprint[FAILURE_FINGERPRINT_SIZE];
-    char *lines = NULL;
-    const struct object result = result_in(sarif, run, REPORT_RULE_VERDICT, NULL, ok);
-    const struct report_violation violation = {
-        .oracles = &question->id, .oracle_count = 1, .cause_or_null = question->id};
-    failure_fingerprint(run->scenario, &violation, fingerprint);
-    question_lines(question, &lines, take_line);
-    put(result, "level", text("warning"));
-    put(result, "message", message(lines == NULL ? "" : lines, ok));
-    free(lines);
-    put(result, "partialFingerprints", one(FINDING_ID, text(fingerprint), ok));
-    put(result, "properties", one("question", text(question->id), ok));
     return result.json;
 }
 
@@ -386,10 +365,10 @@ static void append_results(const struct report_sarif *sarif,
             append(list, violation_json(sarif, run, &run->violations[i], ok), ok);
         }
     }
-    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
-        append(list, question_json(sarif, run, at, ok), ok);
+    for (size_t i = 0; i < run->question_count; i++) {
+        append(list, violation_json(sarif, run, &run->questions[i], ok), ok);
     }
-    if (!question_is_all_that_lacks(run) &&
+    if (!report_lacks_only_answers(run) &&
         (run->violation_count == 0 || run->verdict == REPORT_INCONCLUSIVE)) {
         append(list, verdict_json(sarif, run, ok), ok);
     }

@@ -101,10 +101,12 @@ static void put_heading(struct screen *screen, const struct report_violation *vi
 {
     const struct report_summary *summary = &violation->summary;
     put(screen,
-        (struct screen_layout){2, 2, 3, FAILURE_PART_BROKEN},
-        "%c%s.",
+        violation->is_question ? (struct screen_layout){2, 2, 16, FAILURE_PART_PLAIN}
+                               : (struct screen_layout){2, 2, 3, FAILURE_PART_BROKEN},
+        "%c%s%s",
         toupper((unsigned char)summary->title[0]),
-        summary->title + 1);
+        summary->title + 1,
+        violation->is_question ? "" : ".");
     failure_id_lines(violation, screen, put_shared);
     for (size_t i = 0; i < violation->assumption_count; i++) {
         put_fact(screen, ADVICE, "it needs: ", violation->assumptions[i].text);
@@ -132,7 +134,8 @@ static void put_rows(struct screen *screen)
 {
     const struct report_summary *summary = &screen->violation->summary;
     const struct screen_layout layout = {4, 14, 2, FAILURE_PART_PLAIN};
-    if (summary->history_count == 0 && summary->stored != NULL) {
+    if (summary->history_count == 0 &&
+        (summary->stored != NULL || screen->violation->is_question)) {
         put_fact(screen, layout, "expected: ", summary->expected);
         put_fact(screen, layout, "stored:   ", summary->stored);
     }
@@ -247,7 +250,7 @@ static void put_run(struct screen *screen)
 {
     const struct report_violation *violation = screen->violation;
     put_stack(screen, SIZE_MAX);
-    if (!violation->is_of_plan) {
+    if (!violation->is_of_plan && !violation->is_question) {
         put_oracles(screen);
     }
     /* Beside faults, only the sink's own options are worth a line. */
@@ -271,7 +274,8 @@ static uint32_t put_all(struct screen screen, size_t steps)
 
 void screen_lines(const struct report_violation *violation, void *context, failure_line *take)
 {
-    const struct report_outline plain = {.message = violation->message};
+    const struct report_outline plain = {.message =
+                                             violation->is_question ? NULL : violation->message};
     struct screen screen = {
         .violation = violation,
         .outline = violation->outline_or_null != NULL ? violation->outline_or_null : &plain,
@@ -359,7 +363,8 @@ void screen_brief_lines(const struct report_violation *violation,
                         void *context,
                         failure_line *take)
 {
-    const struct report_outline plain = {.message = violation->message};
+    const struct report_outline plain = {.message =
+                                             violation->is_question ? NULL : violation->message};
     struct screen screen = {
         .violation = violation,
         .outline = violation->outline_or_null != NULL ? violation->outline_or_null : &plain,

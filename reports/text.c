@@ -5,7 +5,6 @@
 #include "reports/failure.h"
 #include "reports/findings.h"
 #include "reports/pass.h"
-#include "reports/question.h"
 #include "reports/screen.h"
 #include "reports/upgrade.h"
 #include "reports/windows.h"
@@ -188,15 +187,37 @@ static void print_restarts(FILE *file, const struct report_run *run)
     }
 }
 
-static void
-print_short(struct page *page, const struct report_run *run, size_t index, struct report_view view)
+/* The index is that of view.code_or_null. */
+static void print_short(struct page *page,
+                        const struct report_violation *violation,
+                        size_t index,
+                        struct report_view view)
 {
     if (view.detail == REPORT_DETAIL_SCREEN) {
-        screen_lines(&run->violations[index], page, print_failure_line);
+        screen_lines(violation, page, print_failure_line);
         return;
     }
     const char *code = view.code_or_null == NULL ? NULL : view.code_or_null[index];
-    screen_brief_lines(&run->violations[index], code, page, print_failure_line);
+    screen_brief_lines(violation, code, page, print_failure_line);
+}
+
+static void
+print_questions(struct page *page, const struct report_run *run, struct report_view view)
+{
+    for (size_t i = 0; i < run->question_count; i++) {
+        const struct report_violation *question = &run->questions[i];
+        if (run->violation_count > 0 && view.detail == REPORT_DETAIL_BRIEF) {
+            /* The findings come first. */
+            report_pass_line(page->file, "question", "%s", question->cause_or_null);
+            continue;
+        }
+        (void)fputs(i + run->violation_count > 0 ? "\n" : "", page->file);
+        if (view.detail == REPORT_DETAIL_WHOLE) {
+            failure_lines(question, page, print_failure_line);
+        } else {
+            print_short(page, question, run->violation_count + i, view);
+        }
+    }
 }
 
 /* What kept runs from counting, what is missing, and what was broken. */
@@ -246,7 +267,7 @@ static void print_findings(FILE *file, const struct report_run *run, struct repo
                    (run->violations[i].outline_or_null != NULL || run->violations[i].is_of_plan ||
                     run->violations[i].is_unconfirmed)) {
             (void)fputs(i > 0 ? "\n" : "", file);
-            print_short(&page, run, i, view);
+            print_short(&page, &run->violations[i], i, view);
         } else if (run->violations[i].cause_or_null != NULL ||
                    (!shares_its_run(run, i) && shown++ < FULL_VIOLATIONS)) {
             failure_lines(&run->violations[i], &page, print_failure_line);
@@ -254,14 +275,7 @@ static void print_findings(FILE *file, const struct report_run *run, struct repo
             failure_brief(&run->violations[i], &page, print_failure_line);
         }
     }
-    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
-        if (run->violation_count > 0 && view.detail == REPORT_DETAIL_BRIEF) {
-            report_pass_line(file, "question", "%s", at->id); /* the findings come first */
-        } else {
-            (void)fputs(at != run->questions || run->violation_count > 0 ? "\n" : "", file);
-            question_lines(at, &page, print_failure_line);
-        }
-    }
+    print_questions(&page, run, view);
 }
 
 /* Nothing where all runs drew order by their seeds. */
@@ -364,7 +378,7 @@ static void print_failing(FILE *file,
     (void)fprintf(file, "%s: ", report_title(run));
     print_in(file, style, colour_of(run), report_verdict_words(run));
     (void)fprintf(file, ": %s", guarantee);
-    const size_t count = questions_count(run->questions);
+    const size_t count = run->question_count;
     if (count > 0 && run->verdict != REPORT_FAILS) {
         (void)fprintf(file, ", with %zu open question%s", count, count == 1 ? "" : "s");
     }
@@ -402,7 +416,11 @@ void report_text_check(FILE *file, const struct report_run *run, struct report_v
     } else if (holds) {
         (view.detail == REPORT_DETAIL_BRIEF ? report_accepted_brief : report_accepted_lines)(file,
                                                                                              run);
-        report_pass_lines(file, run, view.detail == REPORT_DETAIL_BRIEF);
+        if (view.omits_fixed_lines) {
+            report_pass_own_lines(file, run);
+        } else {
+            report_pass_lines(file, run, view.detail == REPORT_DETAIL_BRIEF);
+        }
     } else {
         report_pass_breaches(file, run);
         print_findings(file, run, view);

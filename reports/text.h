@@ -27,7 +27,9 @@ enum report_detail report_detail_of(bool is_verbose);
 struct report_view {
     enum report_style style;
     enum report_detail detail;
-    const char *const *code_or_null; /* by violation: the text of its line to look at, or NULL */
+    const char *const *
+        code_or_null; /* by violation, then by question: the text of its line to look at, or NULL */
+    bool omits_fixed_lines; /* of a pass; see reports/pass.h */
 };
 
 /* The same for a check, whose run has a scope. */

@@ -28,9 +28,8 @@ void sql_job_keep(struct sql_outcome *outcome,
     struct text_pool *texts = outcome->texts;
     outcome->verdict_or_null = report_verdict_words(run);
     outcome->of_plan = "";
-    outcome->causes = text_memory(texts,
-                                  run->violation_count + questions_count(run->questions) + 1,
-                                  sizeof(*outcome->causes));
+    outcome->causes = text_memory(
+        texts, run->violation_count + run->question_count + 1, sizeof(*outcome->causes));
     for (size_t i = 0; i < run->violation_count; i++) {
         const struct report_violation *violation = &run->violations[i];
         if (violation->is_of_plan) {
@@ -41,8 +40,9 @@ void sql_job_keep(struct sql_outcome *outcome,
                 text_format(texts, "%s", violation->cause_or_null);
         }
     }
-    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
-        outcome->causes[outcome->cause_count++] = text_format(texts, "%s", at->id);
+    for (size_t i = 0; i < run->question_count; i++) {
+        outcome->causes[outcome->cause_count++] =
+            text_format(texts, "%s", run->questions[i].cause_or_null);
     }
     /* Some limits name a cause that the plan shows, so a check that fails has them too. */
     const bool were_printed =

@@ -3,7 +3,6 @@
  * order of their shards. */
 #include "reports/findings.h"
 #include "reports/pass.h"
-#include "reports/question.h"
 #include "reports/text.h"
 #include "sim/check/verdict/merged_scope.h"
 #include "sim/claims/matrix/merge_claims.h"
@@ -395,7 +394,7 @@ static enum status finish_group(struct merger *merger, struct group *group)
     group->run.events_per_s = rate_per_second(group->run.events, group->run.elapsed_ms);
     pick_violations(merger->texts, group);
     report_judge_plan(&group->run);
-    question_withhold_verdict(&group->run);
+    report_judge_questions(&group->run);
     const bool is_check = group->run.scope_or_null != NULL;
     if (is_check) {
         const enum report_detail detail =

@@ -133,7 +133,12 @@ static void print_causes(const struct replay *replay)
 {
     const struct causes *causes = reproducer_causes(replay->reproducer, &(struct run_request){0});
     for (uint32_t i = 0; i < causes->count; i++) {
-        (void)printf("  finding: %s[%s]\n", causes->list[i].id, causes->list[i].triggers.text);
+        const struct cause *cause = &causes->list[i];
+        const bool is_question = cause->violation.oracle == SUMMARY_ORACLE_QUESTION;
+        (void)printf("  %s: %s[%s]\n",
+                     is_question ? "question" : "finding",
+                     cause->id,
+                     cause->triggers.text);
     }
 }
 
@@ -485,6 +490,10 @@ static enum status replay_one(const struct options *options)
             status = STATUS_INTERNAL;
         } else {
             reproducer_keep_details(replay.reproducer);
+            if (options->worker_or_null != NULL && replay.scenario->has_tape) {
+                reproducer_seek_question(
+                    replay.reproducer, saved_cause(&session.texts, replay.word), 0);
+            }
             status = option_is_given(options, OPTION_BREAK) ? replay_for_debugger(&replay)
                                                             : replay_and_judge(&replay);
             if (options->plots != NULL) {

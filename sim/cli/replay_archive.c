@@ -32,6 +32,7 @@ static void print_field(const char *label, const char *text_or_null)
 static void print_question(struct report_question question)
 {
     (void)printf("question %s\n  %s\n", question.id, question.text);
+    print_field("triggers", question.triggers);
     print_field("expected", question.expected);
     print_field("stored", question.stored);
     print_field("remedy", question.remedy);
@@ -87,18 +88,19 @@ static enum status print_findings(struct session *session,
     return status;
 }
 
-static enum status print_board(const struct board *board)
+/* Those about a sample have been printed after the trial run. */
+static enum status print_questions(const struct reproducer *reproducer)
 {
-    for (const struct board_question *at = board->questions;
-         at < board->questions + board->question_count;
-         at++) {
-        print_question((struct report_question){
-            at->id, at->text, at->expected, at->stored, .remedy = at->remedy});
+    enum status status = STATUS_OK;
+    const struct kept_question *questions = nullptr;
+    const uint32_t count = reproducer_questions(reproducer, &questions);
+    for (uint32_t i = 0; i < count; i++) {
+        if (questions[i].sample == 0) {
+            print_question(question_of_kept(&questions[i]));
+            status = STATUS_NO_VERDICT;
+        }
     }
-    for (uint32_t i = 0; i < board->note_count; i++) {
-        print_field("note", board->notes[i].text);
-    }
-    return board->question_count > 0 ? STATUS_NO_VERDICT : STATUS_OK;
+    return status;
 }
 
 static enum status
@@ -107,7 +109,6 @@ judge_run(struct session *session, struct reproducer *reproducer, const char *pa
     struct hosted *hosted = session->hosted_or_null;
     struct board *board = hosted_board(hosted);
     board->failure[0] = '\0';
-    board->question_count = 0;
     board_open(board, UINT64_MAX);
     worker_archive_choose_run(hosted, path);
     struct run_request request = reproducer_tape_request(&reproducer_scenario(reproducer)->tape);
@@ -131,7 +132,10 @@ judge_run(struct session *session, struct reproducer *reproducer, const char *pa
         return STATUS_INTERNAL;
     }
     const enum status found = print_findings(session, reproducer, &request, path);
-    const enum status asked = print_board(board);
+    const enum status asked = print_questions(reproducer);
+    for (uint32_t i = 0; i < board->note_count; i++) {
+        print_field("note", board->notes[i].text);
+    }
     return found != STATUS_OK ? found : asked;
 }
 

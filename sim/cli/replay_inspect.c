@@ -12,12 +12,22 @@ static void print_line(void *context, enum failure_part part, const char *line)
     (void)puts(line);
 }
 
+/* That of a run without a violation is the question that its file was saved for. NULL if it has none. */
+static const struct cause *first_cause(struct reproducer *reproducer)
+{
+    const struct causes *causes = reproducer_causes(reproducer, &(struct run_request){0});
+    return causes->count > 0 ? causes->list : NULL;
+}
+
 static enum status
 add_violation(struct session *session, struct reproducer *reproducer, struct report_run *run)
 {
     struct summary *summary = text_memory(&session->texts, 1, sizeof *summary);
     (void)summary_add(summary, session->options->seed, reproducer_result(reproducer));
-    summary->findings[0] = *summary_leading_finding(summary, 0);
+    const bool is_question = summary->finding_count == 0;
+    summary->findings[0] = is_question
+                               ? summary_finding_of(session->options->seed, first_cause(reproducer))
+                               : *summary_leading_finding(summary, 0);
     summary->finding_count = 1;
     struct scenario *scenario = text_memory(&session->texts, 1, sizeof *scenario);
     *scenario = *reproducer_scenario(reproducer);
@@ -38,7 +48,17 @@ add_violation(struct session *session, struct reproducer *reproducer, struct rep
         *violation = run->violations[0];
         violation->command = ""; /* the user has just given it */
         run->violations = violation;
+        if (is_question) {
+            (void)printf("    %s\n", violation->message);
+        }
         failure_code_lines(violation, NULL, print_line);
+    }
+    if (is_question) {
+        run->questions = run->violations;
+        run->question_count = run->violation_count;
+        run->violation_count = 0;
+        run->verdict = REPORT_INCONCLUSIVE;
+        return status_worse(status, STATUS_NO_VERDICT);
     }
     run->verdict = REPORT_FAILS;
     run->violating = 1;
@@ -65,7 +85,7 @@ replay_inspect(struct session *session, struct reproducer *reproducer, const cha
         .shortfall_count = doubt != NULL,
     };
     enum status status = STATUS_OK;
-    if (result->finding_count > 0) {
+    if (result->finding_count > 0 || first_cause(reproducer) != NULL) {
         status = add_violation(session, reproducer, &run);
     } else if (options->html != NULL && doubt == NULL) {
         run.diagram_or_null = inspection_draw_pass(&session->texts, reproducer, 0, "The run");

@@ -44,7 +44,7 @@ print_finding(struct text_pool *texts, const struct last_finding *finding, bool 
         char *uri = text_memory(texts, size, 1);
         escape_uri_path(whole, uri, size);
         (void)printf("  diagram: file://%s\n", uri);
-    } else if (!finding->is_question) {
+    } else if (finding->has_run) {
         (void)puts("  diagram: add --html FILE.html to the check, or to the replay command");
     }
     if (finding->accept_line[0] != '\0') {

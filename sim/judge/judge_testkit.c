@@ -538,7 +538,7 @@ static void add_excuses(struct outcome *outcome, const struct difference *list_o
     }
 }
 
-static bool is_open(void *context, const char *)
+static bool is_open(void *context, const char *, record_id)
 {
     const struct trial *trial = context;
     return !trial->worker->has_asked_all;

@@ -5,6 +5,7 @@
 
 #include <ctype.h>
 #include <inttypes.h>
+#include <stdio.h>
 #include <string.h>
 
 /* Names that differ only in other letters than ASCII must not share an answer. */
@@ -75,11 +76,51 @@ void questions_add_all(struct text_pool *pool,
     }
 }
 
-size_t questions_count(const struct report_question *list_or_null)
+static void keep(char *place, size_t capacity, const char *text_or_null)
 {
-    size_t count = 0;
-    for (const struct report_question *at = list_or_null; at != NULL; at = at->next) {
-        count++;
+    const char *text = text_or_null != NULL ? text_or_null : "";
+    if ((size_t)snprintf(place, capacity, "%s", text) >= capacity) {
+        size_t end = capacity - sizeof "...";
+        while (end > 0 && ((unsigned char)place[end] & 0xc0) == 0x80) {
+            end--;
+        }
+        memcpy(place + end, "...", sizeof "...");
     }
-    return count;
+}
+
+struct kept_question question_keep(const struct report_question *question)
+{
+    struct text_pool texts = {0};
+    struct kept_question kept = {
+        .record = question->record, .position = question->position, .sample = question->sample};
+    keep(kept.id, sizeof kept.id, question_id(&texts, question->id));
+    keep(kept.former_id,
+         sizeof kept.former_id,
+         question->former_id != NULL ? question_id(&texts, question->former_id) : NULL);
+    keep(kept.triggers, sizeof kept.triggers, question->triggers);
+    keep(kept.text, sizeof kept.text, question->text);
+    keep(kept.expected, sizeof kept.expected, question->expected);
+    keep(kept.stored, sizeof kept.stored, question->stored);
+    keep(kept.remedy, sizeof kept.remedy, question->remedy);
+    text_pool_fini(&texts);
+    return kept;
+}
+
+static const char *unless_empty(const char *text)
+{
+    return text[0] != '\0' ? text : NULL;
+}
+
+struct report_question question_of_kept(const struct kept_question *kept)
+{
+    return (struct report_question){.id = kept->id,
+                                    .text = kept->text,
+                                    .expected = unless_empty(kept->expected),
+                                    .stored = unless_empty(kept->stored),
+                                    .remedy = unless_empty(kept->remedy),
+                                    .triggers = unless_empty(kept->triggers),
+                                    .former_id = unless_empty(kept->former_id),
+                                    .record = kept->record,
+                                    .position = kept->position,
+                                    .sample = kept->sample};
 }

@@ -33,6 +33,28 @@ struct report_question {
     struct report_question *next;
 };
 
+#define QUESTION_TEXT_SIZE 600u
+
+/* The same as a plain value, which may be copied between processes. An empty text stands for NULL. */
+struct kept_question {
+    char id[QUESTION_ID_SIZE];
+    char former_id[QUESTION_ID_SIZE];
+    char triggers[QUESTION_ID_SIZE];
+    char text[QUESTION_TEXT_SIZE];
+    char expected[QUESTION_TEXT_SIZE];
+    char stored[QUESTION_TEXT_SIZE];
+    char remedy[QUESTION_TEXT_SIZE];
+    uint32_t record;
+    uint32_t position;
+    uint32_t sample;
+};
+
+/* A text that does not fit ends in "...". */
+struct kept_question question_keep(const struct report_question *question);
+
+/* The texts are borrowed. */
+struct report_question question_of_kept(const struct kept_question *kept);
+
 /* The id as a file of accepted findings can have it. Other characters become dashes, and a long one ends in a
  * digest of the whole. */
 const char *question_id(struct text_pool *pool, const char *id);
@@ -45,7 +67,5 @@ void questions_add(struct text_pool *pool,
 void questions_add_all(struct text_pool *pool,
                        struct report_question **list,
                        const struct report_question *more_or_null);
-
-size_t questions_count(const struct report_question *list_or_null);
 
 #endif

@@ -17,6 +17,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/resource.h>
 #include <sys/types.h>
 #include <sys/wait.h>
@@ -34,6 +35,8 @@
 struct reproducer {
     const struct scenario *scenario;
     const char *run_name_or_null;
+    const char *sought_or_null; /* see reproducer_seek_question */
+    uint64_t sought_triggers;
     size_t mapped;
     bool is_alone;                         /* no other process would see what a run leaves */
     void *details_or_null;                 /* TRANSCRIPT_SIZE bytes, shared as well */
@@ -109,6 +112,14 @@ void reproducer_name_run(struct reproducer *reproducer, const char *name)
     reproducer->run_name_or_null = name;
 }
 
+void reproducer_seek_question(struct reproducer *reproducer,
+                              const char *id_or_null,
+                              uint64_t trigger_digest)
+{
+    reproducer->sought_triggers = trigger_digest;
+    reproducer->sought_or_null = id_or_null;
+}
+
 struct run_request reproducer_seed_request(const struct scenario *scenario, uint64_t seed)
 {
     return (struct run_request){
@@ -170,6 +181,8 @@ static void run_once(struct reproducer *reproducer,
     if (made.keep_trace && reproducer->details_or_null != NULL) {
         reproducer->transcript_or_null =
             transcript_init(reproducer->details_or_null, scenario->config.job.log);
+        reproducer->transcript_or_null->questions.sought_or_null = reproducer->sought_or_null;
+        reproducer->transcript_or_null->questions.sought_triggers = reproducer->sought_triggers;
         if (reproducer->defers_details) {
             transcript_defer(reproducer->transcript_or_null);
         }
@@ -257,6 +270,50 @@ const struct result *reproducer_run_for_causes(struct reproducer *reproducer,
     return result;
 }
 
+uint32_t reproducer_questions(const struct reproducer *reproducer,
+                              const struct kept_question **questions)
+{
+    const struct transcript *transcript = reproducer->transcript_or_null;
+    *questions = transcript != NULL ? transcript->questions.items : NULL;
+    return transcript != NULL ? transcript->questions.count : 0;
+}
+
+struct cause reproducer_cause_of_question(const struct reproducer *reproducer,
+                                          const struct kept_question *question)
+{
+    const uint32_t last = reproducer_world(reproducer)->journal->count - 1;
+    struct cause cause = {
+        .trigger_digest = run_questions_digest(question->triggers),
+        .violation = {
+            .oracle = SUMMARY_ORACLE_QUESTION,
+            .finding = {.subject_kind = question->record != 0 ? SUBJECT_RECORD : SUBJECT_JOB,
+                        .subject = question->record,
+                        .record = question->record,
+                        .position = question->position > 0 && question->position < last
+                                        ? question->position
+                                        : last,
+                        .message = "this raises the question"}}};
+    static_assert(sizeof cause.id == sizeof question->id);
+    memcpy(cause.id, question->id, sizeof cause.id);
+    triggers_add(&cause.triggers, question->triggers);
+    return cause;
+}
+
+/* Like a violation, a question is what a search must keep. A run with a violation does not stand for it. */
+static void take_sought_question(struct reproducer *reproducer)
+{
+    const struct kept_question *questions = NULL;
+    const uint32_t count = reproducer_questions(reproducer, &questions);
+    struct causes *causes = &reproducer->causes;
+    for (causes->count = 0; causes->count < count && causes->count < CAUSES_MAX; causes->count++) {
+        causes->list[causes->count] =
+            reproducer_cause_of_question(reproducer, &questions[causes->count]);
+    }
+    if (count > 0) {
+        transcript_catch_up(reproducer->transcript_or_null);
+    }
+}
+
 const struct causes *reproducer_causes(struct reproducer *reproducer,
                                        const struct run_request *request)
 {
@@ -274,6 +331,10 @@ const struct causes *reproducer_causes(struct reproducer *reproducer,
         causes_find(&run, &reproducer->result, &reproducer->causes);
         const struct delay_config *delay = &reproducer_scenario(reproducer)->config.job.delay;
         reproducer->causes.delay = delay->kind == DELAY_NONE ? 0 : delay->length;
+    }
+    if (reproducer->result.verdict != RUN_LIMIT && reproducer->result.finding_count == 0 &&
+        reproducer->sought_or_null != NULL) {
+        take_sought_question(reproducer);
     }
     return &reproducer->causes;
 }
@@ -547,9 +608,13 @@ bool reproducer_shows(struct reproducer *reproducer,
         return end ==
                (culprit->oracle == SUMMARY_ORACLE_HANG ? REPRODUCER_HUNG : REPRODUCER_CRASHED);
     }
+    const bool is_question = culprit->oracle == SUMMARY_ORACLE_QUESTION;
+    reproducer_seek_question(
+        reproducer, is_question ? culprit->cause_or_null : NULL, culprit->trigger_digest);
     if (culprit->cause_or_null == NULL) {
         (void)reproducer_run(reproducer, request);
-    } else if (breaks(reproducer_run_for_causes(reproducer, request), culprit->oracle)) {
+    } else if (breaks(reproducer_run_for_causes(reproducer, request), culprit->oracle) ||
+               is_question) {
         (void)reproducer_causes(reproducer, request);
     }
     return reproducer_find(reproducer, culprit) != NULL;

@@ -31,6 +31,18 @@ void reproducer_name_run(struct reproducer *reproducer, const char *name);
 /* From now on, runs that keep their trace also keep the fields of their requests. */
 void reproducer_keep_details(struct reproducer *reproducer);
 
+/* Later runs raise only the question with this id, which is borrowed, and reproducer_causes lists it. With NULL, they
+ * raise all that the search wants. The digest is as in struct culprit. */
+void reproducer_seek_question(struct reproducer *reproducer,
+                              const char *id_or_null,
+                              uint64_t trigger_digest);
+
+/* The questions of the last run, if it kept its details. Returns their number. */
+uint32_t reproducer_questions(const struct reproducer *reproducer,
+                              const struct kept_question **questions);
+struct cause reproducer_cause_of_question(const struct reproducer *reproducer,
+                                          const struct kept_question *question);
+
 /* What to ask for to run a seed, or a tape. */
 struct run_request reproducer_seed_request(const struct scenario *scenario, uint64_t seed);
 struct run_request reproducer_tape_request(const struct tape *tape);

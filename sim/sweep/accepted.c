@@ -63,6 +63,30 @@ uint32_t accepted_match(const struct accepted *accepted, struct cause_key findin
     return index;
 }
 
+/* What may happen without any fault may also happen after one. */
+static bool answers(const struct accepted_entry *entry, const char *trigger, nanos delay)
+{
+    const bool has_trigger = entry->triggers[0] == '\0' ||
+                             triggers_cover(entry->triggers, TRIGGER_NONE) ||
+                             triggers_cover(entry->triggers, trigger);
+    return has_trigger && (entry->window == 0 || delay > entry->window);
+}
+
+uint32_t accepted_answer(const struct accepted *accepted,
+                         const struct kept_question *question,
+                         const char *trigger,
+                         nanos delay)
+{
+    const char *const ids[] = {question->id, question->former_id};
+    for (size_t i = 0; i < ARRAY_COUNT(ids); i++) {
+        const uint32_t index = accepted_find(accepted, ids[i]);
+        if (index < accepted->count && answers(&accepted->entries[index], trigger, delay)) {
+            return index;
+        }
+    }
+    return accepted->count;
+}
+
 /* The parts of a line that a report offers. */
 struct offer {
     const char *id;
@@ -90,7 +114,10 @@ static struct offer offer_of(struct text_pool *texts, const char *line)
 static const char *line_of(struct text_pool *texts, const struct offer *offer)
 {
     const struct triggers triggers = triggers_reduce(offer->triggers.text);
-    return text_format(texts, "%s[%s%s]%s", offer->id, triggers.text, offer->window, offer->rest);
+    const char *list = text_format(texts, "%s%s", triggers.text, offer->window);
+    return list[0] == '\0'
+               ? text_format(texts, "%s%s", offer->id, offer->rest)
+               : text_format(texts, "%s[%s]%s", offer->id, list + (list[0] == ','), offer->rest);
 }
 
 const char *accepted_widen(struct text_pool *texts, const char *line, const char *triggers)

@@ -44,6 +44,13 @@ uint32_t accepted_find(const struct accepted *accepted, const char *cause);
  * accepted->count. */
 uint32_t accepted_match(const struct accepted *accepted, struct cause_key finding, nanos delay);
 
+/* The index of the entry that answers a question with this one trigger, which may be empty, after this delay; or
+ * accepted->count. */
+uint32_t accepted_answer(const struct accepted *accepted,
+                         const struct kept_question *question,
+                         const char *trigger,
+                         nanos delay);
+
 /* Add the triggers that an entry needs in order to cover a finding which it matches. */
 void accepted_add_triggers(struct triggers *triggers,
                            const struct accepted_entry *entry,

@@ -76,6 +76,9 @@ static void read_run(struct json_input *input, json_t *json, struct old_run *run
     run->profile = json_input_text(input, json, "profile");
     run->expected = json_input_text(input, json, "expected");
     run->verdict = json_input_text(input, json, "verdict");
+    if (strcmp(run->verdict, REPORT_NO_FINDING) == 0) {
+        run->verdict = report_verdict_name(REPORT_HOLDS);
+    }
     run->violation_count = json_array_size(list);
     run->violations = text_memory(input->texts, run->violation_count + 1, sizeof *run->violations);
     run->successors = text_memory(input->texts, run->violation_count + 1, sizeof *run->successors);
@@ -556,6 +559,6 @@ enum status baseline_status(const struct report_run *run)
         is_known = is_known && run->violations[i].novelty != REPORT_NOVELTY_NEW;
     }
     const enum status status = summary_status(run);
-    const enum status if_known = run->questions != NULL ? STATUS_NO_VERDICT : STATUS_OK;
+    const enum status if_known = run->question_count > 0 ? STATUS_NO_VERDICT : STATUS_OK;
     return status == STATUS_BROKEN && is_known ? if_known : status;
 }

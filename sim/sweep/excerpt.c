@@ -34,13 +34,17 @@ static const char *path_of(struct text_pool *texts, const char *file)
     return count == 1 ? found : NULL;
 }
 
-/* Empty if the file is not found. */
-static struct bytes text_of(struct text_pool *texts, const struct report_source *place)
+struct bytes excerpt_file(struct text_pool *texts, const char *file)
 {
-    const char *path =
-        place->file == NULL || place->first == 0 ? NULL : path_of(texts, place->file);
+    const char *path = path_of(texts, file);
     struct bytes text = {0};
     return path != NULL && file_read_text(texts, path, &text) == ERR_OK ? text : (struct bytes){0};
+}
+
+static struct bytes text_of(struct text_pool *texts, const struct report_source *place)
+{
+    return place->file == NULL || place->first == 0 ? (struct bytes){0}
+                                                    : excerpt_file(texts, place->file);
 }
 
 static const char *shortened(struct text_pool *texts, struct bytes line)
@@ -109,9 +113,13 @@ static const char *first_line(struct text_pool *texts, const struct report_viola
 
 const char *const *excerpt_first_lines(struct text_pool *texts, const struct report_run *run)
 {
-    const char **lines = text_memory(texts, run->violation_count + 1, sizeof *lines);
+    const char **lines =
+        text_memory(texts, run->violation_count + run->question_count + 1, sizeof *lines);
     for (size_t i = 0; i < run->violation_count; i++) {
         lines[i] = first_line(texts, &run->violations[i]);
+    }
+    for (size_t i = 0; i < run->question_count; i++) {
+        lines[run->violation_count + i] = first_line(texts, &run->questions[i]);
     }
     return lines;
 }

@@ -229,6 +229,28 @@ static void summarize(const struct examination *examination,
     (void)snprintf(slot->names, sizeof slot->names, "%s", story_names(run, diagnosis));
 }
 
+/* The words are the question's own. The diagnosis adds only the steps of its message. */
+static void summarize_question(const struct examination *examination,
+                               const struct traced_run *run,
+                               const struct finding *found,
+                               const struct diagnosis *diagnosis)
+{
+    struct slot *slot = examination->slot;
+    const struct kept_question *question = NULL;
+    const uint32_t count = reproducer_questions(examination->reproducer, &question);
+    CHECK(count > 0);
+    for (uint32_t i = 1; i < count && question->record != found->record; i++) {
+        question++;
+    }
+    (void)snprintf(slot->message, sizeof slot->message, "%s", question->text);
+    (void)snprintf(slot->expected, sizeof slot->expected, "%s", question->expected);
+    (void)snprintf(slot->stored, sizeof slot->stored, "%s", question->stored);
+    (void)snprintf(slot->remedy, sizeof slot->remedy, "%s", question->remedy);
+    (void)snprintf(slot->row, sizeof slot->row, "%s", story_row_text(run, diagnosis));
+    outline_make(run, found, diagnosis, &slot->outline);
+    slot->outline.message[0] = '\0';
+}
+
 /* Say what decided, from the run that the reproducer holds. */
 static void explain(const struct examination *examination)
 {
@@ -262,7 +284,9 @@ static void explain(const struct examination *examination)
             slot->exception, sizeof slot->exception, "%s", story_exception_text(&run, &diagnosis));
         (void)snprintf(slot->stack, sizeof slot->stack, "%s", story_stack_text(&run));
         slot->class = (uint8_t)diagnosis.class;
-        if (culprit.cause_or_null != NULL) {
+        if (culprit.oracle == SUMMARY_ORACLE_QUESTION) {
+            summarize_question(examination, &run, found, &diagnosis);
+        } else if (culprit.cause_or_null != NULL) {
             summarize(examination, &run, found, &diagnosis);
         }
         reproducer_describe(examination->reproducer, diagnosis.position, &writer);
@@ -688,8 +712,11 @@ static void take(void *context, const void *memory)
     }
     violation->story_decisive = slot->story_decisive;
     violation->summary = summary_of(texts, slot);
+    violation->is_question = finding->oracle == SUMMARY_ORACLE_QUESTION;
+    violation->summary.title =
+        violation->is_question ? violation->message : violation->summary.title;
     violation->outline_or_null =
-        slot->title[0] == '\0' ? NULL : outline_record(texts, &slot->outline);
+        violation->summary.title == NULL ? NULL : outline_record(texts, &slot->outline);
     assumptions_report(&slot->assumptions, texts, violation);
     if (finding->cause[0] != '\0') {
         violation->cause_or_null = text_copy(texts, bytes_of_text(finding->cause));
@@ -704,7 +731,7 @@ static void take(void *context, const void *memory)
     violation->choice_count = failures_choices(texts, violation->tape, &violation->choices);
     if (!slot->reproduced) {
         violation->message = text_copy(texts, bytes_of_text(finding->message));
-        if (!interrupt_is_overdue()) {
+        if (!interrupt_is_overdue() && !violation->is_question) {
             complain("%s of %s broke %s in the sweep and not when it was run again",
                      stem_of_run(texts, collector, finding),
                      collector->options->word,

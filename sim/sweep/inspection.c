@@ -65,7 +65,8 @@ static bool passes(const struct inspection *inspection, const struct tape *tape)
                                   &request,
                                   inspection->session->options->hang_after,
                                   &detail) == REPRODUCER_DONE &&
-           reproducer_result(inspection->reproducer)->verdict == RUN_OK;
+           reproducer_result(inspection->reproducer)->verdict == RUN_OK &&
+           reproducer_causes(inspection->reproducer, &request)->count == 0;
 }
 
 static const char *choice_text(const struct tape_entry *choice)
@@ -205,7 +206,8 @@ static struct report_timeline *draw_failure(const struct inspection *inspection,
     const struct traced_run run = reproducer_traced(inspection->reproducer, texts);
     const bool is_loop = diagnosis->step == STEP_FAILURE && diagnosis->repeats > 0;
     const struct swimlane_options options = {
-        .title = "The run that fails",
+        .title = finding->class == FINDING_NONE ? "The run that raises the question"
+                                                : "The run that fails",
         .culprit = &followed,
         .last = is_loop ? diagnosis->position : finding->position,
         .ending =
@@ -419,6 +421,8 @@ void inspection_add(struct session *session,
     violation->failing_or_null = failing;
 
     CHECK(may_compare || failing == NULL); /* the page shows a run that passes */
+    /* No line of a question's run is to blame, so it is compared with others only for the diagram. */
+    may_compare &= culprit->oracle != SUMMARY_ORACLE_QUESTION;
     const bool has_time = may_compare && (session->options->given[OPTION_SHRINK_FOR]
                                               ? session->options->shrink_for > 0
                                               : !reproducer_was_slow(reproducer));
@@ -482,6 +486,9 @@ void inspection_add(struct session *session,
     difference = difference == NULL && !has_tried_all && inspection.tape.count > 1
                      ? pass_without_faults(&inspection)
                      : difference;
+    if (difference == NULL && culprit->oracle == SUMMARY_ORACLE_QUESTION) {
+        return; /* it needs no fault */
+    }
     if (difference == NULL && simplest_or_null != NULL) {
         violation->passing_or_null = draw_simplest(&inspection, simplest_or_null);
     }

@@ -130,6 +130,12 @@ line_coverage_of_sweep(struct hosted *hosted, struct text_pool *texts, const cha
     return code;
 }
 
+struct code line_coverage_of_worker(const struct hosted *hosted, struct text_pool *texts)
+{
+    return has_line_files(hosted) ? line_files_of_trial(texts, hosted->launch.folders.path)
+                                  : (struct code){0};
+}
+
 void line_coverage_reset(struct hosted *hosted)
 {
     if (has_line_files(hosted)) {

@@ -31,4 +31,7 @@ bool line_coverage_look_closely(struct hosted *hosted, bool is_wanted);
  * are counted. */
 MUST_USE bool line_coverage_set_aside(struct hosted *hosted, const char *name);
 
+/* All that is known of a worker's lines. For Node, that is less than all that ran (sim/worker/line_files.h). */
+struct code line_coverage_of_worker(const struct hosted *hosted, struct text_pool *texts);
+
 #endif

@@ -52,7 +52,11 @@ enum status result_page_write(struct session *session, const struct report_run *
 {
     const char *path = result_page_path(session);
     const enum status status = output_whole("--html", path, run, write_page);
-    if (path != NULL && status == STATUS_OK && run->violation_count > 0) {
+    bool has_diagram = run->violation_count > 0;
+    for (size_t i = 0; i < run->question_count; i++) {
+        has_diagram |= run->questions[i].failing_or_null != NULL;
+    }
+    if (path != NULL && status == STATUS_OK && has_diagram) {
         (void)printf("  diagram: %s\n", result_page_link(&session->texts, path));
     }
     return status;

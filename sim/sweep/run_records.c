@@ -157,27 +157,6 @@ void run_record_accepted(struct json_input *input,
     run->accepted = all;
 }
 
-void run_record_questions(struct json_input *input, json_t *object, struct report_run *run)
-{
-    json_t *list = json_object_get(object, "questions") == NULL
-                       ? NULL
-                       : json_input_list(input, object, "questions");
-    for (size_t i = 0; i < json_array_size(list) && !input->failed; i++) {
-        json_t *item = json_array_get(list, i);
-        const struct report_question question = {
-            .id = json_input_text(input, item, "question"),
-            .text = json_input_text(input, item, "text"),
-            .expected = json_string_value(json_object_get(item, "expected")),
-            .stored = json_string_value(json_object_get(item, "stored")),
-            .remedy = json_string_value(json_object_get(item, "remedy"))};
-        if (strchr(question.id, '/') == NULL) {
-            json_input_complain(input, "question", "an id");
-        } else {
-            questions_add(input->texts, &run->questions, question);
-        }
-    }
-}
-
 static const struct report_outline *read_outline(struct json_input *input, json_t *object)
 {
     struct report_outline *outline = text_memory(input->texts, 1, sizeof *outline);
@@ -225,18 +204,9 @@ static struct report_premises read_premises(struct json_input *input, json_t *ob
     return premises;
 }
 
-void run_record_violation(struct json_input *input,
-                          json_t *object,
-                          json_t *detail,
-                          struct report_violation *violation)
+static void
+read_detail(struct json_input *input, json_t *detail, struct report_violation *violation)
 {
-    violation->oracles = json_input_texts(input, object, "oracles", &violation->oracle_count);
-    violation->subject = json_input_text(input, object, "subject");
-    violation->seed = json_input_number(input, object, "seed");
-    violation->tape = json_input_text(input, object, "tape");
-    violation->deviations = (uint32_t)json_input_number(input, object, "deviations");
-    violation->message = json_input_text(input, object, "message");
-    run_record_cause(input, object, violation);
     violation->known = optional_texts(input, detail, "known_bug", &violation->known_count);
     violation->accept_or_null = optional_text(input, detail, "accept");
     violation->replaces_or_null = optional_text(input, detail, "replaces");
@@ -281,7 +251,6 @@ void run_record_violation(struct json_input *input,
     }
     json_t *outline = json_object_get(detail, "outline");
     violation->outline_or_null = outline == NULL ? NULL : read_outline(input, outline);
-    read_assumptions(input, object, violation);
     summary->history = optional_texts(input, detail, "key_history", &summary->history_count);
     summary->is_injected = json_is_true(json_object_get(detail, "after_injected_error"));
     json_t *place = json_object_get(detail, "source");
@@ -291,10 +260,79 @@ void run_record_violation(struct json_input *input,
         violation->source_or_null = source;
     }
     violation->related = run_record_sources(input, detail, "related", &violation->related_count);
-    violation->is_unconfirmed = json_is_true(json_object_get(object, "unconfirmed"));
     violation->suspects =
         run_record_sources(input, detail, "ran_only_here", &violation->suspect_count);
     violation->choice_count = failures_choices(input->texts, violation->tape, &violation->choices);
+}
+
+/* A result of up to 0.11 has only the words. */
+static struct report_violation read_question(struct json_input *input, json_t *item)
+{
+    struct report_violation question = report_of_question(
+        input->texts,
+        &(struct report_question){.id = json_input_text(input, item, "question"),
+                                  .text = json_input_text(input, item, "text"),
+                                  .expected = optional_text(input, item, "expected"),
+                                  .stored = optional_text(input, item, "stored"),
+                                  .remedy = optional_text(input, item, "remedy"),
+                                  .triggers = read_triggers(input, item, NULL)});
+    if (json_object_get(item, "details") != NULL) {
+        question.seed = json_input_number(input, item, "seed");
+        question.tape = json_input_text(input, item, "tape");
+        question.deviations = (uint32_t)json_input_number(input, item, "deviations");
+        read_detail(input, json_input_object(input, item, "details"), &question);
+    }
+    question.summary.title = question.message;
+    if (strchr(question.cause_or_null, '/') == NULL) {
+        json_input_complain(input, "question", "an id");
+    } else if (question.message[0] == '\0') {
+        json_input_complain(input, "text", "a question");
+    }
+    return question;
+}
+
+void run_record_questions(struct json_input *input, json_t *object, struct report_run *run)
+{
+    json_t *list = json_object_get(object, "questions") == NULL
+                       ? NULL
+                       : json_input_list(input, object, "questions");
+    struct report_violation *all =
+        text_memory(input->texts, run->question_count + json_array_size(list) + 1, sizeof *all);
+    for (size_t i = 0; i < run->question_count; i++) {
+        all[i] = run->questions[i];
+    }
+    run->questions = all;
+    for (size_t i = 0; i < json_array_size(list) && !input->failed; i++) {
+        json_t *item = json_array_get(list, i);
+        all[run->question_count] = read_question(input, item);
+        struct report_violation *kept = all;
+        while (strcmp(kept->cause_or_null, all[run->question_count].cause_or_null) != 0) {
+            kept++;
+        }
+        run->question_count += kept == all + run->question_count ? 1 : 0;
+        kept->triggers_or_null = read_triggers(input, item, kept->triggers_or_null);
+        if (kept->triggers_or_null != NULL && kept->accept_or_null != NULL) {
+            kept->accept_or_null =
+                accepted_widen(input->texts, kept->accept_or_null, kept->triggers_or_null);
+        }
+    }
+}
+
+void run_record_violation(struct json_input *input,
+                          json_t *object,
+                          json_t *detail,
+                          struct report_violation *violation)
+{
+    violation->oracles = json_input_texts(input, object, "oracles", &violation->oracle_count);
+    violation->subject = json_input_text(input, object, "subject");
+    violation->seed = json_input_number(input, object, "seed");
+    violation->tape = json_input_text(input, object, "tape");
+    violation->deviations = (uint32_t)json_input_number(input, object, "deviations");
+    violation->message = json_input_text(input, object, "message");
+    run_record_cause(input, object, violation);
+    read_detail(input, detail, violation);
+    read_assumptions(input, object, violation);
+    violation->is_unconfirmed = json_is_true(json_object_get(object, "unconfirmed"));
     uint8_t oracle = 0;
     violation->is_of_plan =
         violation->oracle_count > 0 && strcmp(violation->oracles[0], REPORT_ORACLE_PLAN) == 0;

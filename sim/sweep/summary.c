@@ -1,7 +1,9 @@
 #include "sim/sweep/summary.h"
 
+#include "reports/findings.h"
 #include "sim/core/mark.h"
 #include "sim/os/interrupt.h"
+#include "sim/os/words.h"
 #include "sim/sweep/consequences.h"
 #include "sinks/base/digest.h"
 
@@ -84,24 +86,43 @@ void summary_add_triggers(const struct summary *summary, const char *id, struct 
     }
 }
 
+static void join_finding(struct summary_finding *kept, const struct summary_finding *finding)
+{
+    const uint64_t runs = kept->runs + finding->runs;
+    const uint64_t last_seed =
+        kept->last_seed > finding->last_seed ? kept->last_seed : finding->last_seed;
+    const nanos delay_min =
+        kept->delay_min < finding->delay_min ? kept->delay_min : finding->delay_min;
+    struct triggers triggers = kept->triggers;
+    triggers_add(&triggers, finding->triggers.text);
+    *kept = finding->seed < kept->seed ? *finding : *kept;
+    kept->last_seed = last_seed;
+    kept->runs = runs;
+    kept->delay_min = delay_min;
+    kept->triggers = triggers;
+}
+
+static void keep_question(struct summary *summary, const struct summary_question *question)
+{
+    struct summary_question *kept = summary->questions;
+    const struct summary_question *end = kept + summary->question_count;
+    while (kept < end && strcmp(kept->finding.cause, question->finding.cause) != 0) {
+        kept++;
+    }
+    if (kept < end) {
+        kept->words = question->finding.seed < kept->finding.seed ? question->words : kept->words;
+        join_finding(&kept->finding, &question->finding);
+    } else if (summary->question_count < SUMMARY_QUESTION_MAX) {
+        summary->questions[summary->question_count++] = *question;
+    }
+}
+
 /* Keep a finding if it is the first of its kind or its seed is lower than what is kept. */
 static void keep(struct summary *summary, const struct summary_finding *finding)
 {
     const uint32_t place = place_of(summary, finding);
     if (place < summary->finding_count) {
-        struct summary_finding *kept = &summary->findings[place];
-        const uint64_t runs = kept->runs + finding->runs;
-        const uint64_t last_seed =
-            kept->last_seed > finding->last_seed ? kept->last_seed : finding->last_seed;
-        const nanos delay_min =
-            kept->delay_min < finding->delay_min ? kept->delay_min : finding->delay_min;
-        struct triggers triggers = kept->triggers;
-        triggers_add(&triggers, finding->triggers.text);
-        *kept = finding->seed < kept->seed ? *finding : *kept;
-        kept->last_seed = last_seed;
-        kept->runs = runs;
-        kept->delay_min = delay_min;
-        kept->triggers = triggers;
+        join_finding(&summary->findings[place], finding);
     } else if (place < SUMMARY_FINDING_MAX) {
         summary->findings[summary->finding_count++] = *finding;
     }
@@ -151,9 +172,12 @@ static void join_accepted(struct summary_accepted *accepted, const struct summar
     if (accepted->runs == 0 || (later->runs > 0 && later->first_seed < accepted->first_seed)) {
         accepted->first_seed = later->first_seed;
     }
-    if (later->runs > 0 && (accepted->runs == 0 || later->delay_min < accepted->delay_min)) {
+    const bool is_first = accepted->runs == 0 && !accepted->is_answer;
+    if ((later->runs > 0 || later->is_answer) &&
+        (is_first || later->delay_min < accepted->delay_min)) {
         accepted->delay_min = later->delay_min;
     }
+    accepted->is_answer |= later->is_answer;
     accepted->runs += later->runs;
     triggers_add(&accepted->triggers, later->triggers.text);
 }
@@ -196,6 +220,30 @@ uint64_t summary_add_causes(struct summary *summary,
         summary->cut_short += end != RUN_END_COMPLETE ? 1 : 0;
     }
     return broken;
+}
+
+void summary_add_question(struct summary *summary,
+                          const struct summary_question *question,
+                          const struct accepted *accepted)
+{
+    const nanos delay = question->finding.delay_min;
+    struct bytes rest = bytes_of_text(question->finding.triggers.text);
+    do {
+        const struct bytes name = words_split(&rest, ',');
+        struct triggers trigger = {""};
+        (void)snprintf(trigger.text, sizeof trigger.text, "%.*s", (int)name.size, name.data);
+        const uint32_t entry = accepted_answer(accepted, &question->words, trigger.text, delay);
+        if (entry < accepted->count) {
+            join_accepted(&summary->accepted[entry],
+                          &(struct summary_accepted){
+                              .delay_min = delay, .triggers = trigger, .is_answer = true});
+            summary->has_answer = true;
+        } else {
+            struct summary_question open = *question;
+            open.finding.triggers = trigger;
+            keep_question(summary, &open);
+        }
+    } while (rest.size > 0);
 }
 
 static void add_counted(struct summary *summary, uint64_t seed, const struct result *result)
@@ -399,6 +447,10 @@ void summary_join(struct summary *summary, const struct summary *later)
     for (uint32_t i = 0; i < later->finding_count; i++) {
         keep(summary, &later->findings[i]);
     }
+    summary->has_answer |= later->has_answer;
+    for (uint32_t i = 0; i < later->question_count; i++) {
+        keep_question(summary, &later->questions[i]);
+    }
 }
 
 const struct summary_finding *summary_leading_finding(const struct summary *summary, uint32_t first)
@@ -425,6 +477,9 @@ bool summary_breaks(const struct summary *summary, uint64_t oracles)
 
 const char *summary_oracle_name(uint8_t oracle)
 {
+    if (oracle == SUMMARY_ORACLE_QUESTION) {
+        return REPORT_ORACLE_QUESTION;
+    }
     if (oracle == SUMMARY_ORACLE_CRASH) {
         return "crash";
     }

@@ -15,9 +15,10 @@
 
 #define SUMMARY_ORACLES_ALL UINT64_MAX
 
-#define SUMMARY_FINDING_MAX 64
-#define SUMMARY_MARK_MAX    128
-#define SUMMARY_TALLY_MAX   256
+#define SUMMARY_FINDING_MAX  64
+#define SUMMARY_QUESTION_MAX 24 /* further ones are asked once these are answered */
+#define SUMMARY_MARK_MAX     128
+#define SUMMARY_TALLY_MAX    256
 
 /* Below so many counted runs a sweep is a spot check: it asks for no kinds, crashes or marks. */
 #define SPOT_CHECK_BELOW 500
@@ -55,6 +56,13 @@ struct summary_accepted {
     uint64_t first_seed;
     nanos delay_min;
     struct triggers triggers;
+    bool is_answer; /* to a question that arose; it then counts no runs */
+};
+
+/* An open question is a finding that breaks no oracle. Its words are kept in case its run does not repeat. */
+struct summary_question {
+    struct summary_finding finding;
+    struct kept_question words;
 };
 
 struct summary {
@@ -88,6 +96,9 @@ struct summary {
     uint64_t broken_by_causes; /* bit per oracle that a cause broke which is not accepted */
     uint32_t finding_count;    /* accepted causes are not among these */
     struct summary_finding findings[SUMMARY_FINDING_MAX];
+    uint32_t question_count; /* answered ones are not among these */
+    bool has_answer;
+    struct summary_question questions[SUMMARY_QUESTION_MAX];
 };
 
 /* A mark that an oracle's ok needs. */
@@ -119,6 +130,11 @@ void summary_add_violation(struct summary *summary,
                            uint64_t seed,
                            uint64_t oracles,
                            const struct result_finding *found);
+
+/* Add a question, whose finding has its triggers and delay. It stays open for the triggers that no entry answers. */
+void summary_add_question(struct summary *summary,
+                          const struct summary_question *question,
+                          const struct accepted *accepted);
 
 /* The finding of one run with this cause. */
 struct summary_finding summary_finding_of(uint64_t seed, const struct cause *cause);

@@ -96,6 +96,23 @@ static void note_schedule(struct summary *summary, const struct pct *pct_or_null
     }
 }
 
+static void add_questions(const struct accepted *accepted,
+                          const struct reproducer *reproducer,
+                          uint64_t seed,
+                          struct summary *summary)
+{
+    const struct delay_config *delay = &reproducer_scenario(reproducer)->config.job.delay;
+    const struct kept_question *questions = NULL;
+    const uint32_t count = reproducer_questions(reproducer, &questions);
+    for (uint32_t i = 0; i < count; i++) {
+        const struct cause cause = reproducer_cause_of_question(reproducer, &questions[i]);
+        struct summary_question question = {summary_finding_of(seed, &cause), questions[i]};
+        question.finding.delay_min = delay->kind == DELAY_NONE ? 0 : delay->length;
+        question.finding.is_slow = reproducer_was_slow(reproducer);
+        summary_add_question(summary, &question, accepted);
+    }
+}
+
 uint64_t sweep_add_by_cause(const struct accepted *accepted,
                             struct reproducer *reproducer,
                             const struct run_request *request,
@@ -104,6 +121,7 @@ uint64_t sweep_add_by_cause(const struct accepted *accepted,
 {
     const struct result *result = reproducer_result(reproducer);
     summary_add_counts(summary, seed, result);
+    add_questions(accepted, reproducer, seed, summary);
     if (result->finding_count == 0) {
         return 0;
     }
@@ -271,6 +289,9 @@ static void take(void *context, const void *memory)
     }
     if (has_news && sweeper->options.found != NULL) {
         announce(sweeper, slot);
+    } else if ((slot->summary.question_count > 0 || slot->summary.has_answer) &&
+               sweeper->options.found != NULL) {
+        sweeper->options.found(sweeper->options.context, summary);
     }
     sweeper->sweep->last_digest = slot->last_digest;
     sweeper->sweep->alignment = slot->alignment;

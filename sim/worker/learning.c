@@ -6,6 +6,7 @@
 #include "sim/worker/apis/meanings.h"
 #include "sim/worker/databases/databases.h"
 #include "sim/worker/databases/needs.h"
+#include "sim/worker/launcher.h"
 #include "sim/worker/learning/adoption.h"
 #include "sim/worker/learning/control_streams.h"
 #include "sim/worker/learning/declarations.h"
@@ -19,6 +20,7 @@
 #include "sim/worker/learning/samples.h"
 #include "sim/worker/learning/source.h"
 #include "sim/worker/learning/trial.h"
+#include "sim/worker/line_files.h"
 #include "sim/worker/runs.h"
 
 #define FIELD_LISTS_MAX 4u
@@ -44,7 +46,9 @@ static void try_anew(struct learning *learning)
 {
     reference_runs_begin(learning);
     followers_declare_joins(learning);
+    line_files_begin_trial(&learning->worker->hosted->launch);
     trial_learn(learning);
+    line_files_end_trial(&learning->worker->hosted->launch);
     keep_lack(learning);
 }
 
@@ -149,9 +153,25 @@ static const char *follow_rows_or_stall(struct learning *learning)
     return NULL;
 }
 
+/* Trial runs in real time can take minutes, so the reason comes before them. */
+static void announce_real_time(const struct worker *worker)
+{
+    const char *why = worker->go.refusal_or_null;
+    if (!worker->terms.is_in_real_time || !worker_history_is_live(&worker->history)) {
+        return;
+    }
+    if (why == NULL && launcher_needs_real_time(&worker->hosted->texts, worker->go.words[0])) {
+        why = "virtual time does not cover its runtime";
+    }
+    if (why != NULL) {
+        complain("%s runs in real time, because %s", worker->hosted->name, why);
+    }
+}
+
 enum status worker_learn(struct worker *worker, const struct worker_flags *flags)
 {
     struct learning learning = {.worker = worker, .flags = flags, .texts = &worker->hosted->texts};
+    announce_real_time(worker);
     worker->resources.is_learning = true;
     worker->terms.has_no_retries = worker->surroundings.pushed.is_sent_once;
     interrupt_catch(); /* so that a trial which is cut short still shows its output */

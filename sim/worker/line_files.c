@@ -1,6 +1,7 @@
 #include "sim/worker/line_files.h"
 
 #include "sim/os/files.h"
+#include "sim/process/child/launch.h"
 
 #include <fcntl.h>
 #include <string.h>
@@ -80,12 +81,19 @@ static void add_methods(struct text_pool *texts, const char *folder, bool has_ea
     }
 }
 
-static struct code read_code(struct text_pool *texts, const char *parent, bool is_of_all_runs)
+static const char *trial_folder_in(struct text_pool *texts, const char *parent)
+{
+    return text_format(texts, "%s/trial", folder_in(texts, parent));
+}
+
+/* `of_node` is a further folder, or NULL. */
+static struct code
+read_code(struct text_pool *texts, const char *parent, bool is_of_all_runs, const char *of_node)
 {
     json_t *whole = json_pack("{s:[]}", "methods");
     add_methods(texts, folder_in(texts, parent), is_of_all_runs, json_object_get(whole, "methods"));
-    if (!is_of_all_runs) {
-        add_methods(texts, node_folder_in(texts, parent), false, json_object_get(whole, "methods"));
+    if (of_node != NULL) {
+        add_methods(texts, of_node, false, json_object_get(whole, "methods"));
     }
     struct code code = code_read(texts, whole);
     json_decref(whole);
@@ -96,12 +104,17 @@ static struct code read_code(struct text_pool *texts, const char *parent, bool i
 
 struct code line_files_read(struct text_pool *texts, const char *parent)
 {
-    return read_code(texts, parent, true);
+    return read_code(texts, parent, true, NULL);
+}
+
+struct code line_files_of_trial(struct text_pool *texts, const char *parent)
+{
+    return read_code(texts, parent, true, trial_folder_in(texts, parent));
 }
 
 struct code line_files_since_reset(struct text_pool *texts, const char *parent)
 {
-    return read_code(texts, parent, false);
+    return read_code(texts, parent, false, node_folder_in(texts, parent));
 }
 
 /* A fork server keeps the file mapped, so it is cleared in place. */
@@ -125,9 +138,8 @@ static void set_aside(struct text_pool *texts, const char *stem)
     }
 }
 
-static void empty_node_folder(struct text_pool *texts, const char *parent)
+static void empty_folder(struct text_pool *texts, const char *folder)
 {
-    const char *folder = node_folder_in(texts, parent);
     const char *const *names = NULL;
     for (size_t i = folder_names(texts, folder, &names); i > 0; i--) {
         (void)unlink(text_format(texts, "%s/%s", folder, names[i - 1]));
@@ -145,7 +157,7 @@ void line_files_reset(const char *parent)
             set_aside(&texts, stem);
         }
     }
-    empty_node_folder(&texts, parent);
+    empty_folder(&texts, node_folder_in(&texts, parent));
     text_pool_fini(&texts);
 }
 
@@ -153,8 +165,26 @@ void line_files_ask_node(const char *parent, bool is_wanted)
 {
     struct text_pool texts = {0};
     if (!is_wanted || folder_make(node_folder_in(&texts, parent)) != ERR_OK) {
-        empty_node_folder(&texts, parent);
+        empty_folder(&texts, node_folder_in(&texts, parent));
         (void)rmdir(node_folder_in(&texts, parent));
+    }
+    text_pool_fini(&texts);
+}
+
+void line_files_begin_trial(const struct launch *launch)
+{
+    if (launch->has_coverage) {
+        line_files_ask_node(launch->folders.path, true);
+    }
+}
+
+void line_files_end_trial(const struct launch *launch)
+{
+    struct text_pool texts = {0};
+    const char *parent = launch->folders.path;
+    if (launch->has_coverage) {
+        empty_folder(&texts, trial_folder_in(&texts, parent));
+        (void)rename(node_folder_in(&texts, parent), trial_folder_in(&texts, parent));
     }
     text_pool_fini(&texts);
 }

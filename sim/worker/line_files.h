@@ -8,6 +8,8 @@
 
 #include "sim/hosted/observers/code.h"
 
+struct launch;
+
 /* Make that folder inside the check's temporary one. Returns the variable's NAME=VALUE. */
 const char *line_files_begin(struct text_pool *texts, const char *parent);
 
@@ -21,5 +23,13 @@ struct code line_files_since_reset(struct text_pool *texts, const char *parent);
 /* Node can count lines only by a debugger, which slows it down. It does so while the subfolder "once" exists,
  * and leaves its files there. Those count only for line_files_since_reset. */
 void line_files_ask_node(const char *parent, bool is_wanted);
+
+/* Node also counts them in each trial run, and keeps those of the last one in the subfolder "trial". Later runs add
+ * only the lines that lead to their requests. */
+void line_files_begin_trial(const struct launch *launch);
+void line_files_end_trial(const struct launch *launch);
+
+/* As line_files_read, with those lines. */
+struct code line_files_of_trial(struct text_pool *texts, const char *parent);
 
 #endif

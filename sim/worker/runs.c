@@ -9,6 +9,7 @@
 #include "sim/judge/monitor.h"
 #include "sim/os/complain.h"
 #include "sim/worker/archive.h"
+#include "sim/worker/asking.h"
 #include "sim/worker/databases/databases.h"
 #include "sim/worker/lacks.h"
 #include "sim/worker/surroundings/first_rows.h"
@@ -202,36 +203,11 @@ const char *worker_runs_lack(struct worker *worker)
                                                                 worker->seen.unreached_or_null);
 }
 
-/* The source still holds these rows, so nothing is lost. Some teams prefer a worker that stops or waits. */
-static void ask_about_waiting_rows(struct hosted *hosted, struct feed_outcome outcome)
-{
-    /* --auto-restart has answered that rows may wait for a restart. */
-    const bool has_probe = feed_plan(feed_of(hosted->run.world))->habits.has_probe;
-    if (outcome.ending == FEED_BLOCKED) {
-        hosted_ask(hosted,
-                   (struct report_question){
-                       .id = "blocked/bad-message",
-                       .text = "A bad message blocked it, and good ones waited behind that one. Is "
-                               "it meant to stop there?",
-                       .remedy = "if not, send a message that cannot be parsed, or whose row is "
-                                 "rejected, to a dead-letter topic, and go on"});
-    } else if (outcome.ending == FEED_LEFT_WAITING ||
-               (outcome.needed_restart && outcome.ending != FEED_STUCK && !has_probe)) {
-        hosted_ask(hosted,
-                   (struct report_question){
-                       .id = "waiting/last-rows",
-                       .text = "Its last rows stayed unwritten until more messages came, or until "
-                               "a restart. May they wait that long?",
-                       .remedy = "if not, also write a partial batch after some time"});
-    }
-}
-
 static void note_ending(struct hosted *hosted, const struct result *result)
 {
     const struct world *world = hosted->run.world;
-    const struct feed_outcome outcome = feed_outcome(feed_of(world));
     if (result->finding_count == 0 && result->verdict != RUN_LIMIT) {
-        ask_about_waiting_rows(hosted, outcome);
+        worker_ask_at_end(hosted->worker_or_null);
     }
     for (const struct audit_note *note = monitor_remarks(world).notes; note != NULL;
          note = note->next) {
@@ -318,6 +294,7 @@ static void finish(void *context, struct result *result)
         judge_doubts(hosted, result);
         result->is_worth_repeating = !worker_twins_conclude(worker, result);
     }
+    worker_asking_finish(worker);
     if (hosted_has_failed(hosted)) {
         const char *cut_off = hosted->run.cut_off_or_null;
         outcome_make_limit(result, cut_off != NULL ? cut_off : hosted->board->failure);

@@ -5,6 +5,7 @@
 #include "sim/judge/monitor.h"
 #include "sim/os/workers.h"
 #include "sim/worker/archive.h"
+#include "sim/worker/asking.h"
 #include "sim/worker/instance.h"
 #include "sim/worker/learning/laboratory.h"
 #include "sim/worker/runs.h"
@@ -102,10 +103,10 @@ static const struct final_state *find_or_null(void *context, struct twin_order o
 }
 
 /* Each run of an archive is replayed alone, so it needs the twins of all its questions. */
-static bool is_open(void *context, const char *id)
+static bool is_open(void *context, const char *id, record_id record)
 {
     const struct worker *worker = context;
-    return worker->history.is_in_virtual_time || !hosted_has_asked(worker->hosted, id);
+    return worker->history.is_in_virtual_time || worker_asking_is_open(worker, id, record);
 }
 
 const struct twins *worker_twins_or_null(struct worker *worker)
@@ -258,7 +259,7 @@ bool worker_twins_conclude(struct worker *worker, const struct result *result)
         return false;
     }
     if (result->finding_count == 0 &&
-        (hosted->board->is_open || worker->history.is_in_virtual_time)) {
+        (hosted_takes_question(hosted, NULL) || worker->history.is_in_virtual_time)) {
         ask_all(hosted, monitor_remarks(hosted->run.world).questions);
         ask_all(hosted, compare(worker, COMPARE_FOR_QUESTIONS).questions);
     }

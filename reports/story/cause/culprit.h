@@ -9,9 +9,10 @@
 
 /* The oracles that no judge calls: a worker that died, and one that stood still. Their bits lie
  * above those of oracle_types. */
-#define SUMMARY_ORACLE_CRASH 62
-#define SUMMARY_ORACLE_HANG  63
-#define SUMMARY_ORACLE_COUNT 64
+#define SUMMARY_ORACLE_QUESTION 61 /* stands for a question, which breaks nothing */
+#define SUMMARY_ORACLE_CRASH    62
+#define SUMMARY_ORACLE_HANG     63
+#define SUMMARY_ORACLE_COUNT    64
 
 #define CULPRIT_ANY_RECORD UINT64_C(0) /* no record has this number */
 

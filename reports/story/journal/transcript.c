@@ -338,6 +338,8 @@ struct transcript *transcript_init(void *memory, const struct source_log *log)
     memset(transcript, 0, offsetof(struct transcript, violations.items));
     transcript->observer.observe = observe;
     transcript->log = log;
+    transcript->questions.sought_or_null = NULL;
+    transcript->questions.count = 0;
     transcript->free_end = TRANSCRIPT_SIZE;
     const size_t size = TRANSCRIPT_STREAMS * sizeof(struct transcript_stream);
     transcript->free_end -= size;
@@ -349,7 +351,6 @@ struct transcript *transcript_init(void *memory, const struct source_log *log)
     return transcript;
 }
 
-/* A chatty process must leave room for the details of requests. */
 struct transcript *transcript_of_run_or_null(const struct world *world)
 {
     struct world_observer *observer = world->observer_or_null;

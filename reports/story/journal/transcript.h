@@ -7,6 +7,7 @@
 #ifndef REPORTS_STORY_JOURNAL_TRANSCRIPT_H
 #define REPORTS_STORY_JOURNAL_TRANSCRIPT_H
 
+#include "reports/story/journal/run_questions.h"
 #include "scenarios/read/services/print.h"
 #include "sim/core/history/source_log.h"
 #include "sim/core/ledger/oracle.h"
@@ -85,6 +86,7 @@ struct transcript {
     uint32_t aside_count;
     struct aside *asides;        /* the first of the run */
     struct judge_log violations; /* for run_request */
+    struct run_questions questions;
     struct transcript_detail details[];
 };
 

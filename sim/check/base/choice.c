@@ -1,11 +1,11 @@
 #include "sim/check/base/choice.h"
 
 #include "reports/pass.h"
-#include "reports/question.h"
 #include "reports/text.h"
 #include "sim/check/base/listing.h"
 #include "sim/check/findings/last_findings.h"
 #include "sim/check/stages/stage.h"
+#include "sim/check/verdict/open_questions.h"
 #include "sim/os/out_folder.h"
 #include "sim/process/child/spares.h"
 #include "sim/sweep/command.h"
@@ -20,9 +20,9 @@
 static void print_idle(const struct report_run *run, bool has_effect)
 {
     const struct report_scope *scope = run->scope_or_null;
-    if (run->questions != NULL) {
+    if (run->question_count > 0) {
         report_text_check(
-            stdout, run, (struct report_view){output_style(), REPORT_DETAIL_BRIEF, NULL});
+            stdout, run, (struct report_view){output_style(), .detail = REPORT_DETAIL_BRIEF});
         return;
     }
     (void)printf("%s: no finding: %s\n",
@@ -71,14 +71,7 @@ enum status choice_report_idle(const struct options *options, const char *name, 
     struct accepted *accepted = text_memory(texts, 1, sizeof *accepted);
     enum status status =
         options->accept == NULL ? STATUS_OK : accepted_read(texts, options->accept, accepted);
-    for (const struct report_question *at = change_ledger_questions(ledger, texts, check);
-         at != NULL;
-         at = at->next) {
-        if (accepted_find(accepted, at->id) == accepted->count) {
-            questions_add(texts, &run.questions, *at);
-        }
-    }
-    question_withhold_verdict(&run);
+    open_questions_list(texts, change_ledger_questions(ledger, texts, check), accepted, &run);
     if (status == STATUS_OK) {
         print_idle(&run, ledger->has_searched);
         last_findings_keep(&session, &run);

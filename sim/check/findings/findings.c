@@ -39,10 +39,10 @@ const char *findings_save_seed(struct check *check, uint64_t seed)
     return failure_file_save(generator, generator_json(generator, recipe), "scenario", seed);
 }
 
-static enum status report_file(struct check *check,
-                               const struct summary_finding *finding,
-                               const char *path,
-                               struct report_run *one)
+enum status findings_report_file(struct check *check,
+                                 const struct summary_finding *finding,
+                                 const char *path,
+                                 struct report_run *one)
 {
     struct generator *generator = check->generator;
     struct session *session = generator->session;
@@ -55,7 +55,8 @@ static enum status report_file(struct check *check,
     summary->findings[summary->finding_count++] = *finding;
     (void)snprintf(scenario->name, sizeof scenario->name, "%s", generator->settings.sink->name);
     const char *out = session->options->out;
-    const bool is_elsewhere = path[0] == '/' && strncmp(path, out, strlen(out)) != 0;
+    const bool is_elsewhere = (path[0] == '/' && strncmp(path, out, strlen(out)) != 0) ||
+                              finding->oracle == SUMMARY_ORACLE_QUESTION;
     const struct bytes folder = {(const uint8_t *)path, (size_t)(strrchr(path, '/') - path)};
     const struct failures_options options = {
         .scenario = scenario,
@@ -71,8 +72,10 @@ static enum status report_file(struct check *check,
         hosted_want_fresh_child(session->hosted_or_null);
     }
     status = failures_collect(session, &options, summary, one);
-    upgrades_blame(generator, scenario, one);
-    parting_add(check->comparison_or_null, session, scenario, path, one);
+    if (finding->oracle != SUMMARY_ORACLE_QUESTION) {
+        upgrades_blame(generator, scenario, one);
+        parting_add(check->comparison_or_null, session, scenario, path, one);
+    }
     scenario_destroy(scenario);
     return status;
 }
@@ -200,7 +203,7 @@ static enum status collect_one(struct check *check,
                !generator->session->options->given[OPTION_SHRINK_FOR]) {
         suggest_shrinking(generator->session, "a long run was not shrunk; to shrink it", path);
     }
-    status = path == NULL ? STATUS_OK : report_file(check, &minimal.finding, path, &one);
+    status = path == NULL ? STATUS_OK : findings_report_file(check, &minimal.finding, path, &one);
     if (is_refuted(generator, status)) {
         complain("%s is not reported, because a fresh process does not repeat it: %s", what, path);
     } else if (one.violation_count > 0 || status != STATUS_OK || path == NULL) {
@@ -250,7 +253,7 @@ static enum status collect_saved(struct check *check,
     struct summary_finding shown = saved->finding;
     shown.seed = saved->about.seed;
     struct report_run one = {0};
-    const enum status status = report_file(check, &shown, saved->path, &one);
+    const enum status status = findings_report_file(check, &shown, saved->path, &one);
     if (is_refuted(generator, status)) {
         complain("%s is not reported, because a fresh process does not repeat it", saved->path);
         struct summary_finding other = *finding;

@@ -13,6 +13,12 @@ MUST_USE enum status findings_collect(struct check *check,
                                       struct report_run *run,
                                       uint32_t *shown);
 
+/* Repeat the run of a saved file in a fresh process, and report its finding in `one`. */
+MUST_USE enum status findings_report_file(struct check *check,
+                                          const struct summary_finding *finding,
+                                          const char *path,
+                                          struct report_run *one);
+
 /* Whether a violation that does not repeat may come from what earlier runs left in the sink's process. */
 bool findings_may_be_refuted(const struct generator *generator);
 

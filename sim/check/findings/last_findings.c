@@ -1,16 +1,13 @@
 #include "sim/check/findings/last_findings.h"
 
 #include "models/wire/json_text.h"
-#include "reports/question.h"
 #include "reports/screen.h"
 #include "scenarios/read/project/config.h"
-#include "sim/os/buffer.h"
 #include "sim/os/escape.h"
 #include "sim/os/files.h"
 #include "sim/os/masking.h"
 #include "sim/os/out_folder.h"
 #include "sim/os/words.h"
-#include "sim/sweep/accepted.h"
 #include "sim/sweep/excerpt.h"
 #include "sim/sweep/result_page.h"
 
@@ -50,7 +47,7 @@ static json_t *text_of(const struct report_violation *violation, line_source *li
 static json_t *finding_json(const struct report_violation *violation)
 {
     return json_pack(
-        "{s:s,s:s*,s:o*,s:o*,s:o*,s:s*}",
+        "{s:s,s:s*,s:o*,s:o*,s:o*,s:s*,s:b}",
         "id",
         violation->cause_or_null,
         "title",
@@ -62,39 +59,9 @@ static json_t *finding_json(const struct report_violation *violation)
         "source",
         text_of(violation, excerpt_lines),
         "accept_line",
-        violation->accept_or_null);
-}
-
-static void add_line(void *lines, enum failure_part part, const char *line)
-{
-    (void)part;
-    buffer_append(lines, bytes_of_text(line));
-    buffer_append(lines, BYTES_LITERAL("\n"));
-}
-
-static json_t *question_json(struct text_pool *texts, const struct report_question *question)
-{
-    struct buffer lines = {0};
-    question_lines(question, &lines, add_line);
-    char *report = escape_utf8_copy(text_copy(texts, buffer_bytes(&lines)));
-    char *title = escape_utf8_copy(question->text);
-    json_t *json = json_pack("{s:s,s:s*,s:s*,s:s*,s:s,s:b}",
-                             "id",
-                             question->id,
-                             "title",
-                             title,
-                             "report",
-                             report,
-                             "whole_report",
-                             report,
-                             "accept_line",
-                             text_format(texts, "%s  " ACCEPTED_NO_REASON, question->id),
-                             "is_question",
-                             true);
-    free(title);
-    free(report);
-    buffer_fini(&lines);
-    return json;
+        violation->accept_or_null,
+        "has_run",
+        violation->command[0] != '\0');
 }
 
 static void print_next(struct session *session, const char *command)
@@ -143,9 +110,9 @@ void last_findings_keep(struct session *session, const struct report_run *run)
         }
     }
     const char *ids = "";
-    for (const struct report_question *at = run->questions; at != NULL; at = at->next) {
-        (void)json_array_append_new(findings, question_json(texts, at));
-        ids = text_format(texts, "%s %s", ids, at->id);
+    for (size_t i = 0; i < run->question_count; i++) {
+        (void)json_array_append_new(findings, finding_json(&run->questions[i]));
+        ids = text_format(texts, "%s %s", ids, run->questions[i].cause_or_null);
     }
     json_t *json =
         json_pack("{s:s,s:b,s:s*,s:s*,s:o}",
@@ -217,7 +184,7 @@ static const struct last_finding **read_folder(struct text_pool *texts,
                 .sink = member(texts, json, "sink"),
                 .id = member(texts, item, "id"),
                 .title = member(texts, item, "title"),
-                .is_question = json_is_true(json_object_get(item, "is_question")),
+                .has_run = !json_is_false(json_object_get(item, "has_run")),
                 .report = member(texts, item, "report"),
                 .whole_report = member(texts, item, "whole_report"),
                 .source = member(texts, item, "source"),

@@ -16,7 +16,7 @@ struct last_finding {
     const char *page;        /* a path */
     const char *accept_line; /* with a reason to replace */
     const char *accept_file;
-    bool is_question;
+    bool has_run;
     bool is_partial; /* its check was less than a whole one, so it may have more triggers */
     const struct last_finding *next;
 };

@@ -426,7 +426,11 @@ static bool work(void *context, void *state, void *slot, uint64_t item)
     best->is_reproduced = fails_as_found(search);
     best->deviations_found = best->tape.count;
     const uint64_t limit = limit_ms(search);
-    const bool shrinks = best->is_reproduced && limit > 0 && !is_small_loop(search);
+    /* A question needs no diagnosis, so the small job of a probe is simple enough. */
+    const bool is_small_question =
+        search->culprit.oracle == SUMMARY_ORACLE_QUESTION && search->probe_or_null != NULL;
+    const bool shrinks =
+        best->is_reproduced && limit > 0 && !is_small_loop(search) && !is_small_question;
     search->deadline_ms = limit == UINT64_MAX ? 0 : wall_milliseconds() + limit;
     if (shrinks && !ends_process(search) && reproducer_result(search->reproducer)->is_livelocked) {
         simplify_livelock(search);
@@ -497,8 +501,9 @@ static enum status
 take_best(struct generator *generator, const struct best *best, struct minimal *minimal)
 {
     struct session *session = generator->session;
-    if (!best->is_reproduced && interrupt_is_overdue()) {
-        return STATUS_NONDETERMINISM; /* its run was cut short */
+    if (!best->is_reproduced &&
+        (interrupt_is_overdue() || best->finding.oracle == SUMMARY_ORACLE_QUESTION)) {
+        return STATUS_NONDETERMINISM; /* its run was cut short, or it is asked without one */
     }
     if (!best->is_reproduced) {
         complain("seed %" PRIu64 " violated %s once but not when it was run again: %s",

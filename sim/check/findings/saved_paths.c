@@ -51,7 +51,7 @@ struct buffer saved_paths_list(struct text_pool *texts, const struct options *op
             const char *ending = strrchr(names[i], '.');
             if (!is_subfolder(path) && ending != NULL && strcmp(ending, ".json") == 0) {
                 *BUFFER_ADD(&paths, const char *) = path;
-            } else if (is_deep && is_subfolder(path) &&
+            } else if (is_deep && is_subfolder(path) && strcmp(names[i], QUESTIONS_FOLDER) != 0 &&
                        !(is_top && is_of_a_check(options, names[i]))) {
                 *BUFFER_ADD(&folders, const char *) = path;
             }

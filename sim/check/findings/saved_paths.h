@@ -4,6 +4,9 @@
 
 #include "scenarios/read/options.h"
 #include "sim/os/buffer.h"
+
+/* Below --out. Its runs show questions, and each check writes them again. */
+#define QUESTIONS_FOLDER "questions"
 #include "sim/os/text.h"
 
 /* List the .json files in the folder of --out, as `const char *`. The default folder is read with all its

@@ -204,10 +204,10 @@ note_ruled_out(const struct round *round, const struct saved_file *file, const c
                      what));
 }
 
-/* It has a finding, an accepted one, or no verdict. */
+/* It has a finding, an accepted one, a question, or no verdict. */
 static bool has_something_to_count(const struct summary *summary)
 {
-    return summary->violating > 0 || summary->limited > 0;
+    return summary->violating > 0 || summary->question_count > 0 || summary->limited > 0;
 }
 
 static void note_harmless(const struct round *round,

@@ -1,6 +1,7 @@
 #include "sim/check/stages/stage.h"
 
 #include "sim/check/findings/failing_cells.h"
+#include "sim/check/findings/question_runs.h"
 #include "sim/check/findings/unconfirmed.h"
 #include "sim/check/seeds/saturation.h"
 #include "sim/check/verdict/survey.h"
@@ -14,7 +15,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define WITNESSES_SIZE (SUMMARY_FINDING_MAX * sizeof(struct probe))
+#define WITNESSES_SIZE ((SUMMARY_FINDING_MAX + SUMMARY_QUESTION_MAX) * sizeof(struct probe))
 
 /* Shared with a worker. */
 struct slot {
@@ -103,6 +104,9 @@ void stages_announce(struct stages *stages, const struct summary *summary)
 {
     struct text_pool *texts = &stages->generator->session->texts;
     struct summary *announced = stages->announced;
+    if (summary == stages->summary) {
+        question_runs_post(stages);
+    }
     for (uint32_t i = 0; i < summary->finding_count && stages->progress_or_null != NULL; i++) {
         const struct summary_finding *finding = &summary->findings[i];
         if (summary_has(announced, finding) || summary_covers(summary, finding) ||
@@ -286,6 +290,7 @@ void stages_count(struct stages *stages, const struct probe *probe, const struct
         *stages->limited_or_null = *probe;
     }
     summary_join(stages->summary, run);
+    question_runs_keep_witness(stages, probe);
     for (uint32_t i = 0; i < stages->summary->finding_count; i++) {
         if (!keeps_witness[i] && findings[i].seed == 0) {
             findings[i].probe = (uint8_t)(i + 1);

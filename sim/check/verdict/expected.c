@@ -111,7 +111,7 @@ void expected_conclude(struct check_outcome *outcome,
         return;
     }
     const bool is_shown = has_harm && result->status == STATUS_BROKEN;
-    const bool is_met = is_shown && run->questions == NULL;
+    const bool is_met = is_shown && run->question_count == 0;
     if (!is_met || generator->session->options->given[OPTION_VERBOSE]) {
         check_result_print(generator, result);
     }

@@ -8,6 +8,7 @@
 #include "sim/check/findings/findings.h"
 #include "sim/check/hosted.h"
 #include "sim/check/plan/plan.h"
+#include "sim/check/unreached/question.h"
 #include "sim/check/verdict/open_questions.h"
 #include "sim/check/verdict/scope.h"
 #include "sim/check/verdict/survey.h"
@@ -236,6 +237,9 @@ add_scope(struct check *check, const struct check_evidence *evidence, struct rep
     const enum status status = may_hold || session->options->coverage != NULL
                                    ? scope_add_never_ran(session, scope)
                                    : STATUS_OK;
+    if (may_hold) {
+        unreached_ask(generator);
+    }
     conclusion_add(check, scope, run);
     return status;
 }
@@ -267,7 +271,7 @@ void check_result_assemble(struct check *check,
     if (baseline_or_null != NULL) {
         baseline_compare_reactions(baseline_or_null, run);
     }
-    open_questions_report(generator, run);
+    open_questions_report(check, result->summary, evidence->windows_or_null, run);
     const enum status verdict =
         baseline_or_null == NULL ? summary_status(run) : baseline_status(run);
     /* If the baseline knows all findings, a run that did not repeat may hide a new one. */
@@ -275,31 +279,42 @@ void check_result_assemble(struct check *check,
         status, verdict == STATUS_OK && result->is_unrepeated ? STATUS_NONDETERMINISM : verdict);
 }
 
-/* The lines of a pass come in the order of their weight, so the last ones give way. The table of --checklist
- * was asked for, and stays. */
-static void print_brief_pass(const struct report_run *run, struct report_view view)
+/* Prints at most so many lines of a text, releases it, and returns the number that it had. */
+static size_t print_lines(char *text, size_t most)
 {
-    const struct report_checklist *checklist = run->scope_or_null->checklist_or_null;
-    char *text = NULL;
-    size_t size = 0;
-    FILE *file = open_memstream(&text, &size);
-    CHECK(file != NULL);
-    report_text_check(file, run, view);
-    CHECK(fclose(file) == 0);
     size_t count = 0;
-    const size_t shown =
-        checklist != NULL && checklist->is_asked_for ? SIZE_MAX : PASS_LINES_MAX - 1;
     for (struct bytes rest = bytes_of_text(text); rest.size > 0; count++) {
         const struct bytes line = words_split(&rest, '\n');
-        if (count < shown) {
+        if (count < most) {
             (void)printf("%.*s\n", (int)line.size, (const char *)line.data);
         }
     }
     free(text);
-    if (count > shown) {
+    return count;
+}
+
+/* All that concerns this program is printed. The lines that any pass would have get the room that is left. */
+static void print_brief_pass(const struct report_run *run, struct report_view view)
+{
+    char *own = NULL;
+    char *fixed = NULL;
+    size_t sizes[2] = {0};
+    FILE *files[] = {open_memstream(&own, &sizes[0]), open_memstream(&fixed, &sizes[1])};
+    CHECK(files[0] != NULL && files[1] != NULL);
+    const struct report_checklist *checklist = run->scope_or_null->checklist_or_null;
+    view.omits_fixed_lines = checklist == NULL || !checklist->is_asked_for;
+    report_text_check(files[0], run, view);
+    if (view.omits_fixed_lines) {
+        report_pass_fixed_lines(files[1], run);
+    }
+    CHECK(fclose(files[0]) == 0 && fclose(files[1]) == 0);
+    const size_t used = print_lines(own, SIZE_MAX) + 1;
+    const size_t room = used < PASS_LINES_MAX ? PASS_LINES_MAX - used : 0;
+    const size_t count = print_lines(fixed, room);
+    if (count > room) {
         (void)printf(
             "  --verbose has %zu more of these lines, and the conditions of the guarantee.\n",
-            count - shown);
+            count - room);
     } else {
         (void)puts(
             "  --verbose lists the conditions of the guarantee, and all that was not tested.");
@@ -312,7 +327,8 @@ void check_result_print(const struct generator *generator, const struct check_re
     const bool is_verbose = generator->session->options->given[OPTION_VERBOSE];
     struct text_pool *texts = &generator->session->texts;
     const enum report_detail detail = report_detail_of(is_verbose);
-    const struct report_view view = {output_style(), detail, excerpt_first_lines(texts, run)};
+    const struct report_view view = {
+        output_style(), detail, .code_or_null = excerpt_first_lines(texts, run)};
     if (run->verdict == REPORT_HOLDS && detail == REPORT_DETAIL_BRIEF) {
         print_brief_pass(run, view);
     } else {

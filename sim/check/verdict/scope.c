@@ -14,7 +14,6 @@
 #include "sim/os/buffer.h"
 #include "sim/os/words.h"
 #include "sim/sweep/line_coverage.h"
-#include "sim/worker/unwritten_tables.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -208,7 +207,9 @@ struct report_scope *scope_of(struct generator *generator,
         scope->guarantee = terms->mixed_guarantee_or_null;
     }
     scope->places_or_null = places_or_null(&session->texts, terms);
+    /* In real time, a default check has no seeds, windows or long outages. */
     scope->is_shortened = !stages_include_all(session->options) ||
+                          !engine_descriptor_of(generator->settings.sink)->has_virtual_time ||
                           session->options->given[OPTION_QUICK] ||
                           session->options->without_oracle != NULL;
     scope->tried = summary->tried;
@@ -258,7 +259,6 @@ enum status scope_add_never_ran(struct session *session, struct report_scope *sc
         line_coverage_of_sweep(session->hosted_or_null, &session->texts, options->coverage);
     if (code.count > 0) {
         code_report(&session->texts, &code, scope);
-        unwritten_tables_ask(session->hosted_or_null, &code);
         /* A worker's list lacks the code that was never loaded. */
         if (engine_descriptor_of(session_sink(session))->has_contract) {
             code_share_report(&session->texts, &code, scope);

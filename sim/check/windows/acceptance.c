@@ -5,12 +5,9 @@
 #include <inttypes.h>
 #include <string.h>
 
-#define PLAIN_RESTART SECONDS(1) /* the shortest delay of a search */
-
-/* The length that the report prints for the window which this delay exceeds. A saved failure may come
- * without a search, which would have ended within a hundredth of its delay. */
-static const char *
-length_below(struct text_pool *texts, const struct windows *windows_or_null, nanos delay)
+/* A saved failure may come without a search, which would have ended within a hundredth of its delay. */
+const char *
+windows_length_below(struct text_pool *texts, const struct windows *windows_or_null, nanos delay)
 {
     nanos length = delay - delay / 100;
     for (uint32_t i = 0; windows_or_null != NULL && i < WINDOW_COUNT; i++) {
@@ -49,14 +46,14 @@ void windows_narrow_acceptance(const struct check *check,
         const nanos delay = shortest_delay(summary, id);
         if (all[i].triggers_or_null != NULL && delay > PLAIN_RESTART && delay != TIME_NEVER) {
             all[i].accept_or_null = accepted_with_window(
-                texts, all[i].accept_or_null, length_below(texts, windows_or_null, delay));
+                texts, all[i].accept_or_null, windows_length_below(texts, windows_or_null, delay));
         }
     }
     run->violations = all;
     for (uint32_t i = 0; i < check->accepted.count; i++) {
         const struct accepted_entry *entry = &check->accepted.entries[i];
         const struct summary_accepted *seen = &summary->accepted[i];
-        if (entry->window == 0 && seen->delay_min > PLAIN_RESTART &&
+        if (entry->window == 0 && !seen->is_answer && seen->delay_min > PLAIN_RESTART &&
             seen->triggers.text[0] != '\0') {
             generator->limits = text_format(
                 texts,
@@ -64,9 +61,10 @@ void windows_narrow_acceptance(const struct check *check,
                 "prevent that, write %s\n",
                 generator->limits,
                 entry->line,
-                accepted_with_window(texts,
-                                     accepted_widen(texts, entry->cause, seen->triggers.text),
-                                     length_below(texts, windows_or_null, seen->delay_min)));
+                accepted_with_window(
+                    texts,
+                    accepted_widen(texts, entry->cause, seen->triggers.text),
+                    windows_length_below(texts, windows_or_null, seen->delay_min)));
         }
     }
 }

@@ -12,4 +12,10 @@ void windows_narrow_acceptance(const struct check *check,
                                const struct summary *summary,
                                struct report_run *run);
 
+#define PLAIN_RESTART SECONDS(1) /* the shortest delay of a search */
+
+/* The length that the report prints for the window which this delay exceeds. */
+const char *
+windows_length_below(struct text_pool *texts, const struct windows *windows_or_null, nanos delay);
+
 #endif

@@ -304,13 +304,18 @@ void window_job_count(struct window_job *job, const struct window_trial *trial)
 }
 
 const char *
+window_job_write(struct window_job *job, const struct window_trial *trial, const char *name)
+{
+    struct probe *probe = text_memory(&job->generator->session->texts, 1, sizeof *probe);
+    describe_trial(job, trial, probe);
+    return probe_file_write(job->generator, probe_json(job->generator, probe), "windows", name);
+}
+
+const char *
 window_job_save(struct window_job *job, const struct window_trial *trial, const char *name)
 {
     struct session *session = job->generator->session;
-    struct probe *probe = text_memory(&session->texts, 1, sizeof *probe);
-    describe_trial(job, trial, probe);
-    const char *path =
-        probe_file_write(job->generator, probe_json(job->generator, probe), "windows", name);
+    const char *path = window_job_write(job, trial, name);
     return path == NULL ? NULL
                         : text_format(&session->texts,
                                       "%s replay %s%s",

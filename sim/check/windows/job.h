@@ -57,7 +57,11 @@ void window_job_run(struct window_job *job,
 /* Count the run towards the verdict. */
 void window_job_count(struct window_job *job, const struct window_trial *trial);
 
-/* Save the run below --out. Returns the command that replays it, or NULL if it cannot be written. */
+/* Save the run below --out. Returns its path, or NULL if it cannot be written. */
+const char *
+window_job_write(struct window_job *job, const struct window_trial *trial, const char *name);
+
+/* The same, but returns the command that replays it. */
 const char *
 window_job_save(struct window_job *job, const struct window_trial *trial, const char *name);
 

@@ -124,7 +124,7 @@ static const char *question_id_of(struct text_pool *texts, enum time_limit cause
 }
 
 /* No program can prevent what a service forgets, and only its user knows how long it may be delayed. */
-static void ask_about_limit(const struct windows *windows,
+static void ask_about_limit(struct windows *windows,
                             const struct window *window,
                             const struct window_limit *limit)
 {
@@ -137,6 +137,8 @@ static void ask_about_limit(const struct windows *windows,
         expiry >= horizon_of(window)) {
         return;
     }
+    const char *kind = delay_kind_names[window->kind];
+    const char *name = text_format(texts, "%s-%s", kind, window_outcome_name(limit->outcome));
     questions_add(
         texts,
         &generator->questions,
@@ -147,11 +149,14 @@ static void ask_about_limit(const struct windows *windows,
                                 window_duration_text(texts, limit->before),
                                 window_kind_text(window->kind, windows->job.has_checkpoints),
                                 window_outcome_sentence(limit->outcome)),
-            .remedy = "give your longest delay with --survive DURATION"});
+            .remedy = "give your longest delay with --survive DURATION",
+            .triggers = kind,
+            .saved_run = window_job_write(&windows->job, &limit->trial, name),
+            .length = limit->trial.delay.length});
 }
 
 /* A built-in sink is nobody's deployment, and its claims state its windows. */
-static void ask_about_limits(const struct windows *windows)
+static void ask_about_limits(struct windows *windows)
 {
     const struct session *session = windows->job.generator->session;
     if (session->options->given[OPTION_SURVIVE] || session_sink(session) == NULL) {

@@ -96,8 +96,6 @@ func main() {
 	flag.Parse()
 	result, err := cached(flag.Arg(0), flag.Arg(1), *countsLines)
 	if err != nil {
-		// A check in real time takes minutes, so the user learns of it now.
-		fmt.Fprintf(os.Stderr, "sinkproof: %s runs in real time, because %v\n", filepath.Base(flag.Arg(1)), err)
 		fmt.Println(err)
 	} else {
 		fmt.Println("built", result)

@@ -1,7 +1,7 @@
 // Loaded into each Node worker before its own code. It changes no request.
 //
 // It records the lines that send requests, hand rows to a client and acknowledge them, in the format of
-// sim/worker/call_log.h. In the few runs that explain a finding, it also records which lines run, in the
+// sim/worker/call_log.h. In trial runs and in those that explain a finding, it also records which lines run, in the
 // format of sim/worker/line_files.h.
 "use strict";
 
@@ -59,6 +59,34 @@ function numbersIn(value, depth = 4) {
     .flatMap((property) => numbersIn(property.value, depth - 1));
 }
 
+/**
+ * @param {string} file
+ * @returns {string} the name of its files in a folder of lines
+ */
+function stemOf(file) {
+  return Buffer.from(file).toString("base64url").slice(-200);
+}
+
+const framesMarked = new Set();
+
+/**
+ * Adds the lines that lead to a call to those of the trial run, so that a write which needs a fault counts as run.
+ * @param {string[]} frames
+ */
+function markFrames(frames) {
+  for (const frame of process.env.SINKPROOF_LINES ? frames : []) {
+    if (framesMarked.has(frame)) continue;
+    framesMarked.add(frame);
+    const [, file, line] = /^(.*?):(\d+) \(/.exec(frame) ?? [];
+    const name = file && path.join(process.env.SINKPROOF_LINES, "trial", `${stemOf(file)}.ran`);
+    if (name && fs.existsSync(name)) {
+      const flags = fs.openSync(name, "r+");
+      fs.writeSync(flags, Buffer.of(1), 0, 1, Number(line));
+      fs.closeSync(flags);
+    }
+  }
+}
+
 /** @returns {() => void} saves the lines that have run since its last call */
 function measureLines() {
   const session = new (require("node:inspector").Session)();
@@ -78,7 +106,7 @@ function saveScript({ url, functions }) {
   // A line counts as run if its first word has. V8 lists enclosing ranges first.
   const ranges = functions.flatMap((each) => each.ranges);
   const lines = [];
-  const name = path.join(LINES, Buffer.from(file).toString("base64url").slice(-200));
+  const name = path.join(LINES, stemOf(file));
   const flags = fs.openSync(`${name}.ran`, fs.constants.O_WRONLY | fs.constants.O_CREAT);
   let offset = 0;
   for (const [index, text] of fs.readFileSync(file, "utf8").split("\n").entries()) {
@@ -109,6 +137,7 @@ function record(what, data = null) {
     const numbers = numbersIn(data).slice(0, NUMBERS_MAX).join(" ");
     fs.appendFileSync(LOG, `${[what, numbers, ...frames].join("\t")}\n`);
   }
+  markFrames(frames);
   saveLines();
 }
 

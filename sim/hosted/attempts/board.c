@@ -1,6 +1,8 @@
 #include "sim/hosted/attempts/board.h"
 
+#include "sim/os/words.h"
 #include "sim/os/workers.h"
+#include "sinks/base/digest.h"
 
 #include <sched.h>
 #include <stdio.h>
@@ -57,6 +59,7 @@ void board_open(struct board *board, uint64_t sample_every)
     board->upgrades.count = 0;
     board->growing.count = 0;
     board->site_count = 0;
+    board->asked_count = 0;
     board->sample_count = 0;
     board->violation_trace[0] = '\0';
     board->sample_every = sample_every;
@@ -139,49 +142,35 @@ void board_count(struct board *board,
     unlock(board);
 }
 
-/* The index of the id, or of the first one after it. */
-static uint32_t place_of_question(const struct board *board, const char *id, bool *is_there)
+static uint64_t key_of_question(const char *id, struct bytes trigger)
 {
-    uint32_t at = 0;
-    while (at < board->question_count && strcmp(board->questions[at].id, id) < 0) {
-        at++;
-    }
-    *is_there = at < board->question_count && strcmp(board->questions[at].id, id) == 0;
-    return at;
+    return digest_fold(digest_bytes(bytes_of_text(id)), digest_bytes(trigger));
 }
 
-void board_ask(struct board *board, struct report_question question)
+static bool has_key(const struct board *board, uint64_t key)
 {
-    struct text_pool texts = {0};
-    const char *id = question_id(&texts, question.id);
-    bool is_there = false;
-    lock(board);
-    const uint32_t at = place_of_question(board, id, &is_there);
-    if (board->is_open && !is_there && board->question_count < BOARD_QUESTIONS_MAX) {
-        struct board_question *kept = &board->questions[at];
-        memmove(kept + 1, kept, (board->question_count++ - at) * sizeof *kept);
-        keep(kept->id, sizeof kept->id, id);
-        keep(kept->text, sizeof kept->text, question.text);
-        keep(kept->expected,
-             sizeof kept->expected,
-             question.expected != NULL ? question.expected : "");
-        keep(kept->stored, sizeof kept->stored, question.stored != NULL ? question.stored : "");
-        keep(kept->remedy, sizeof kept->remedy, question.remedy != NULL ? question.remedy : "");
+    bool has = false;
+    for (uint32_t i = board->asked_count; i > 0 && !has; i--) {
+        has = board->asked[i - 1] == key;
     }
-    unlock(board);
-    text_pool_fini(&texts);
+    return has;
 }
 
-bool board_has_asked(struct board *board, const char *id)
+void board_add_asked(struct board *board, const char *id, const char *triggers)
 {
-    struct text_pool texts = {0};
-    const char *plain = question_id(&texts, id);
-    bool is_there = false;
-    lock(board);
-    (void)place_of_question(board, plain, &is_there);
-    unlock(board);
-    text_pool_fini(&texts);
-    return is_there;
+    struct bytes rest = bytes_of_text(triggers);
+    do {
+        const uint64_t key = key_of_question(id, words_split(&rest, ','));
+        if (board->asked_count < BOARD_ASKED_MAX && !has_key(board, key)) {
+            board->asked[board->asked_count] = key;
+            board->asked_count++;
+        }
+    } while (rest.size > 0);
+}
+
+bool board_has_asked(const struct board *board, const char *id, const char *trigger)
+{
+    return has_key(board, key_of_question(id, bytes_of_text(trigger)));
 }
 
 void board_add_sample(struct board *board, const struct board_sample *sample)

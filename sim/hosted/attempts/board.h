@@ -4,18 +4,16 @@
 #define SIM_HOSTED_ATTEMPTS_BOARD_H
 
 #include "sim/hosted/attempts/seen_site.h"
-#include "sim/os/questions.h"
 #include "sim/os/text.h"
 
 #include <stdatomic.h>
 
-#define BOARD_NOTES_MAX     24u
-#define BOARD_NOTE_SIZE     240u
-#define BOARD_COUNTS_MAX    32u
-#define BOARD_QUESTIONS_MAX 101u /* one more than a file can answer */
-#define BOARD_QUESTION_SIZE 600u
-#define BOARD_EVENTS_MAX    4096u
-#define BOARD_TRACE_SIZE    16384u
+#define BOARD_NOTES_MAX  24u
+#define BOARD_NOTE_SIZE  240u
+#define BOARD_COUNTS_MAX 32u
+#define BOARD_ASKED_MAX  256u
+#define BOARD_EVENTS_MAX 4096u
+#define BOARD_TRACE_SIZE 16384u
 
 /* How a run went, to compare a repetition with. */
 struct board_sample {
@@ -39,14 +37,6 @@ struct board_counts {
     uint32_t count;
 };
 
-struct board_question {
-    char id[QUESTION_ID_SIZE];
-    char text[BOARD_QUESTION_SIZE];
-    char expected[BOARD_QUESTION_SIZE];
-    char stored[BOARD_QUESTION_SIZE];
-    char remedy[BOARD_QUESTION_SIZE];
-};
-
 enum board_answer {
     BOARD_UNKNOWN = 0,
     BOARD_YES,
@@ -67,11 +57,11 @@ struct board {
         uint64_t runs;
     } notes[BOARD_NOTES_MAX];
     uint32_t note_count;
-    struct board_counts restarts; /* that the sink caused, by call and type of exception */
-    struct board_counts breaches; /* runs, by the name of a condition that the sink broke */
-    struct board_counts upgrades; /* runs, by the subjects in sides.h */
-    struct board_question questions[BOARD_QUESTIONS_MAX]; /* by id; board_open keeps them */
-    uint32_t question_count;
+    struct board_counts restarts;    /* that the sink caused, by call and type of exception */
+    struct board_counts breaches;    /* runs, by the name of a condition that the sink broke */
+    struct board_counts upgrades;    /* runs, by the subjects in sides.h */
+    uint64_t asked[BOARD_ASKED_MAX]; /* see board_add_asked */
+    atomic_uint asked_count;
     struct board_counts growing; /* notes on collections, with the trial that each needs */
     struct seen_site sites[CALL_SITES_MAX];
     uint32_t site_count;
@@ -118,9 +108,10 @@ void board_count(struct board *board,
                  const char *subject,
                  const char *detail);
 
-/* Keep a question of a run, if the board is open and lacks its id. */
-void board_ask(struct board *board, struct report_question question);
-bool board_has_asked(struct board *board, const char *id);
+/* The verdict has this question with each of these triggers, so later runs need make no twin for it. Only the process
+ * that counts the runs may add one, because a run that has asked may yet be discarded. */
+void board_add_asked(struct board *board, const char *id, const char *triggers);
+bool board_has_asked(const struct board *board, const char *id, const char *trigger);
 
 /* Keeps the best run for each site. */
 void board_add_site(struct board *board, const struct seen_site *site);

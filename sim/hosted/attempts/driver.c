@@ -1,5 +1,6 @@
 #include "sim/hosted/attempts/driver.h"
 
+#include "reports/story/journal/transcript.h"
 #include "sim/os/complain.h"
 #include "sim/os/words.h"
 
@@ -64,14 +65,30 @@ void hosted_note(struct hosted *hosted, const char *text)
         text_copy(&hosted->run.texts, bytes_of_text(text));
 }
 
-void hosted_ask(struct hosted *hosted, struct report_question question)
+bool hosted_takes_question(const struct hosted *hosted, const char *id_or_null)
 {
-    board_ask(hosted->board, question);
+    struct transcript *transcript = transcript_of_run_or_null(hosted->run.world);
+    if (transcript == NULL || transcript->questions.sought_or_null == NULL) {
+        return transcript != NULL && hosted->board->is_open;
+    }
+    return id_or_null == NULL || strcmp(id_or_null, transcript->questions.sought_or_null) == 0;
 }
 
-bool hosted_has_asked(struct hosted *hosted, const char *id)
+void hosted_ask(struct hosted *hosted, struct report_question question)
 {
-    return board_has_asked(hosted->board, id);
+    const struct kept_question kept = question_keep(&question);
+    if (!hosted_takes_question(hosted, kept.id)) {
+        return;
+    }
+    struct run_questions *all = &transcript_of_run_or_null(hosted->run.world)->questions;
+    bool is_new = all->count < RUN_QUESTIONS_MAX;
+    for (uint32_t i = 0; i < all->count && is_new; i++) {
+        is_new = strcmp(all->items[i].id, kept.id) != 0 ||
+                 strcmp(all->items[i].triggers, kept.triggers) != 0;
+    }
+    if (is_new) {
+        all->items[all->count++] = kept;
+    }
 }
 
 void hosted_say(struct hosted *hosted, json_t *command)

@@ -202,7 +202,8 @@ void hosted_say(struct hosted *hosted, json_t *command);
 void hosted_note(struct hosted *hosted, const char *text);
 /* A question that this run raises. See sim/os/questions.h. */
 void hosted_ask(struct hosted *hosted, struct report_question question);
-bool hosted_has_asked(struct hosted *hosted, const char *id);
+/* Whether this run's question with this id, or with NULL any question, would be kept. */
+bool hosted_takes_question(const struct hosted *hosted, const char *id_or_null);
 /* End the check. */
 void hosted_fail(struct hosted *hosted, const char *why);
 /* End a run that costs too much. Several of those end the check. */

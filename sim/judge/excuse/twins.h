@@ -29,8 +29,8 @@ struct twins {
     void *context;
     /* NULL if it has not been made yet. The comparison is then void, and is repeated once it has. */
     const struct final_state *(*find_or_null)(void *context, struct twin_order order);
-    /* Whether the check has not yet asked the question with this id. */
-    bool (*is_open)(void *context, const char *id);
+    /* Whether the check has not yet asked this question about such a message. */
+    bool (*is_open)(void *context, const char *id, record_id record);
 };
 
 #endif

@@ -17,7 +17,8 @@ static bool is_open(const struct twin_tests *tests,
     while (asked != NULL && strcmp(asked->id, id) != 0) {
         asked = asked->next;
     }
-    return asked == NULL && (twins == NULL || twins->is_open(twins->context, id));
+    return asked == NULL &&
+           (twins == NULL || twins->is_open(twins->context, id, difference->stored->record));
 }
 
 struct comparison comparison_make(struct tracker *tracker,

@@ -223,6 +223,7 @@ struct report_question wording_ask_order(const struct tracker *tracker,
         "order", "May a fault make", "get the messages of a key in another order"};
     const char *subject = subject_of(pool, output_of(tracker, late->version), "");
     struct report_question question = ask(pool, words, subject, "if not, give --require order");
+    question.record = late->record;
     question.expected = text_format(pool, "first %s", wording_row(pool, late));
     question.stored = text_format(pool, "first %s", wording_row(pool, later));
     return question;
@@ -277,6 +278,8 @@ struct report_question wording_ask(const struct tracker *tracker,
     struct text_pool *pool = &tracker->run->pool;
     struct report_question question = question_of(tracker, difference, outcome);
     const struct wording_rows rows = wording_rows(pool, difference);
+    question.record = difference->stored->record;
+    question.position = difference->stored->version->written_at;
     question.expected = rows.expected;
     question.stored = rows.stored != NULL
                           ? rows.stored

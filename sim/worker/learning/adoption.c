@@ -4,12 +4,17 @@
 #include "scenarios/read/workers/markers.h"
 #include "sim/judge/decode/names.h"
 #include "sim/judge/learn/reference.h"
+#include "sim/os/words.h"
 #include "sim/worker/learning/lines.h"
 #include "sim/worker/learning/reference_lines.h"
+#include "sim/worker/learning/sample_errors.h"
 #include "sim/worker/learning/samples.h"
 #include "sim/worker/learning/source_lines.h"
+#include "sim/worker/line_files.h"
+#include "sinks/base/digest.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 static void adopt_outputs(const struct learning *learning)
 {
@@ -71,29 +76,95 @@ static bool adopt_sample(const struct learning *learning, uint32_t sample)
     return false;
 }
 
-/* A filter and a typing mistake in its condition look alike. The id has the numbers of the samples, so that an
- * answer does not cover one that is dropped later. */
-static void adopt_samples(const struct learning *learning)
+/* An answer is about what a sample says, and not about its line in the file. */
+static struct report_question about_sample(const struct learning *learning, uint32_t sample)
 {
     struct text_pool *texts = learning->texts;
-    const char *numbers = "";
-    const char *first = NULL;
-    for (uint32_t i = 0; i < learning->worker->terms.sample_count; i++) {
-        if (adopt_sample(learning, i)) {
-            numbers = text_format(texts, "%s-%" PRIu32, numbers, i + 1);
-            first = first == NULL ? samples_shown(learning, i) : first;
-        }
+    const uint64_t digest = digest_fold(digest_bytes(words_trim(learning->given[sample])), 0);
+    struct report_question question = {
+        .triggers = text_format(texts, "sample.%06" PRIx64, digest >> 40), .sample = sample + 1};
+    const struct bytes trace = learning->sample_errors[sample].trace;
+    if (trace.size > 0) {
+        const struct code code =
+            line_files_of_trial(texts, learning->worker->hosted->launch.folders.path);
+        const struct report_source *frame = code_find_frame(texts, &code, text_copy(texts, trace));
+        question.file = frame != NULL ? frame->file : NULL;
+        question.line = frame != NULL ? frame->first : 0;
     }
-    if (first != NULL && !names_list_field(learning->flags->ignore, UNSTORED_NAME)) {
-        lines_ask(
-            learning,
-            (struct report_question){
-                .id = text_format(texts, "filtered/sample%s", numbers),
-                .text = text_format(texts,
-                                    "Even without faults, it stores no row for %s%s. Is it meant "
-                                    "to drop such messages?",
-                                    first,
-                                    strchr(numbers + 1, '-') == NULL ? "" : " and other samples")});
+    return question;
+}
+
+static const char *others_of(struct text_pool *texts, const char *numbers)
+{
+    const char *list = "";
+    for (struct bytes rest = bytes_of_text(numbers + 1); rest.size > 0;) {
+        const char *separator = list[0] == '\0'                     ? ""
+                                : memchr(rest.data, '-', rest.size) ? ", "
+                                                                    : " and ";
+        list = text_format(
+            texts, "%s%s%s", list, separator, text_copy(texts, words_split(&rest, '-')));
+    }
+    return strchr(numbers + 1, '-') == NULL
+               ? ""
+               : text_format(texts, " It does so for samples %s.", list);
+}
+
+/* A filter and a typing mistake in its condition look alike. `numbers` are those of all such samples, as "-2-5". */
+static void ask_about_filter(const struct learning *learning, uint32_t sample, const char *numbers)
+{
+    struct text_pool *texts = learning->texts;
+    const char *error = learning->sample_errors[sample].text_or_null;
+    struct report_question question = about_sample(learning, sample);
+    question.id = "filtered/sample";
+    question.former_id = text_format(texts, "filtered/sample%s", numbers);
+    question.text = text_format(texts,
+                                "Even without faults, it stores no row for %s%s.%s Is it meant to "
+                                "drop such messages?",
+                                samples_shown(learning, sample),
+                                error != NULL ? text_format(texts, ", and logs \"%s\"", error) : "",
+                                others_of(texts, numbers));
+    lines_ask(learning, question);
+}
+
+static void ask_about_error(const struct learning *learning, uint32_t sample, const char *numbers)
+{
+    struct text_pool *texts = learning->texts;
+    struct report_question question = about_sample(learning, sample);
+    question.id = SAMPLE_ERROR_ID;
+    question.text = text_format(texts,
+                                "Even without faults, it logs \"%s\" for %s. Any write that this "
+                                "error skips stays unchecked.%s Is that error meant to happen?",
+                                learning->sample_errors[sample].text_or_null,
+                                samples_shown(learning, sample),
+                                others_of(texts, numbers));
+    question.remedy = "if not, correct the sample in the file of --records, or fix the error";
+    lines_ask(learning, question);
+}
+
+static void adopt_samples(const struct learning *learning)
+{
+    const struct worker_terms *terms = &learning->worker->terms;
+    enum {
+        KIND_PLAIN = 0,
+        KIND_DROPPED,
+        KIND_FAILING,
+        KIND_COUNT
+    } kinds[WORKER_SAMPLES_MAX] = {KIND_PLAIN};
+    const char *numbers[KIND_COUNT] = {"", "", ""};
+    for (uint32_t i = 0; i < terms->sample_count; i++) {
+        if (adopt_sample(learning, i)) {
+            kinds[i] = names_list_field(learning->flags->ignore, UNSTORED_NAME) ? KIND_PLAIN
+                                                                                : KIND_DROPPED;
+        } else if (!terms->is_filtered[i] && learning->sample_errors[i].text_or_null != NULL) {
+            kinds[i] = KIND_FAILING;
+        }
+        numbers[kinds[i]] = text_format(learning->texts, "%s-%" PRIu32, numbers[kinds[i]], i + 1);
+    }
+    for (uint32_t i = 0; i < terms->sample_count; i++) {
+        if (kinds[i] != KIND_PLAIN) {
+            (kinds[i] == KIND_DROPPED ? ask_about_filter
+                                      : ask_about_error)(learning, i, numbers[kinds[i]]);
+        }
     }
 }
 

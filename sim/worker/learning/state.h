@@ -59,6 +59,7 @@ struct learning {
     const char *unfed;
     const char *lack_or_null; /* what it stored its rows without */
     struct report_question *lack_questions;
+    const struct sample_error *sample_errors; /* by sample */
     struct worker_routes *routes;
     const struct worker_output *output_or_null;
     uint32_t stored_count;

@@ -11,6 +11,7 @@
 #include "sim/worker/learning/evidence.h"
 #include "sim/worker/learning/job_trial.h"
 #include "sim/worker/learning/listed_topics.h"
+#include "sim/worker/learning/sample_errors.h"
 #include "sim/worker/learning/source.h"
 #include "sim/worker/runs.h"
 
@@ -132,6 +133,7 @@ static bool run_once(struct learning *learning, uint32_t rows, bool is_one_at_a_
         learning->stored_count += worker_routes_copies(learning->routes, marker) > 0;
     }
     const struct traced_run run = reproducer_traced(reproducer, learning->texts);
+    learning->sample_errors = sample_errors_find(learning->worker, &run);
     const bool lacked_database = database_needs_learn(learning);
     if (!lacked_database) {
         evidence_keep(learning, &run);
