@@ -182,6 +182,9 @@ static enum status check_for(const struct caller *caller)
     const struct options *options = caller->options;
     struct check_subject *subject = memory_take(sizeof *subject);
     const uint64_t started_ms = wall_milliseconds();
+    if (caller->trial_or_null == NULL) {
+        shared_jvms_prepare(options);
+    }
     enum status status = check_subject_open(subject, "check", options);
     if (subject->session.hosted_or_null != NULL) {
         subject->options.duration = time_budget_of_sweep(

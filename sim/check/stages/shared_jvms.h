@@ -7,7 +7,10 @@
 
 #include "sim/check/stages/stage.h"
 
-/* After the search: repeat its samples in a new JVM. If one disagrees, say so, end the shared JVMs and return
+/* Before the sink starts. With --repeat 0 nothing could confirm a shared JVM, so the check gets new ones. */
+void shared_jvms_prepare(const struct options *options);
+
+/* After the search: repeat its samples in a new JVM. If one disagrees, or there is none, say so, end the shared JVMs and return
  * false. The search must then begin again. */
 bool shared_jvms_are_confirmed(struct stages *stages);
 

@@ -108,7 +108,10 @@ void outcome_post(struct hosted *hosted, const struct result *result)
     if (result->verdict != RUN_LIMIT && result->finding_count == 0) {
         call_sites_post(hosted);
     }
-    if (result->verdict != RUN_LIMIT && digest_mix(sample->seed) % board->sample_every == 0) {
+    /* Only a sample can confirm a shared JVM (sim/check/stages/shared_jvms.h). */
+    const bool is_sampled = digest_mix(sample->seed) % board->sample_every == 0 ||
+                            (board->has_shared_jvm && board->sample_count == 0);
+    if (result->verdict != RUN_LIMIT && is_sampled) {
         board_add_sample(board, sample);
     }
 }
