@@ -3,6 +3,7 @@
 #include "sim/os/complain.h"
 #include "sim/os/files.h"
 #include "sim/os/words.h"
+#include "sim/worker/flink_job/command.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -76,7 +77,8 @@ static bool has_ending(const char *word, const char *endings)
 /* A worker and a whole job get their input anew. A sink's saved failure holds its own. */
 static bool is_fed(const struct project_check *check)
 {
-    bool is = check->is_worker || has_ending(check->words[0], ".jar");
+    bool is = check->is_worker || has_ending(check->words[0], ".jar") ||
+              flink_job_has_samples(check->words[0], project_check_value(check, OPTION_RECORDS));
     for (const struct project_flag *flag = check->flags; flag != NULL; flag = flag->next) {
         is |= flag->id == OPTION_RUN;
     }

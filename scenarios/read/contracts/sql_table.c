@@ -138,6 +138,7 @@ const struct sql_table *sql_table_read(struct text_pool *pool, json_t *hello)
         .is_published = json_is_true(json_object_get(sql, "published")),
         .is_transactional = json_is_true(json_object_get(sql, "transactional")),
         .may_have_long_keys = json_is_true(json_object_get(sql, "long_keys")),
+        .reads_source = json_is_true(json_object_get(sql, "reads_source")),
         .covers = member(pool, sql, "covers"),
         .pins = texts_of(pool, json_object_get(sql, "pins")),
         .without_checkpoints = member(pool, sql, "without_checkpoints"),

@@ -71,6 +71,7 @@ struct sql_table {
     struct sql_texts limits;
     struct report_question *questions;
     struct sql_texts pins; /* as for --set; they follow from the query and the connector */
+    bool reads_source;     /* the query reads a table whose rows are not generated */
     const char *without_checkpoints; /* what then becomes of rows; empty for a batch job */
     const struct sql_setting *settings;
     size_t setting_count;

@@ -171,6 +171,28 @@ void plan_add_finding(struct text_pool *texts,
     report_judge_plan(run);
 }
 
+/* The runs take checkpoints unless a setting says otherwise, but a cluster takes none by default. */
+static void ask_about_checkpoints(struct generator *generator, const struct sql_table *table)
+{
+    struct text_pool *texts = &generator->session->texts;
+    if (!table->reads_source ||
+        ruleset_condition(&generator->rules, BYTES_LITERAL("checkpoints-enabled")) == NULL) {
+        return;
+    }
+    questions_add(
+        texts,
+        &generator->questions,
+        (struct report_question){
+            .id = "setting/checkpoints",
+            .text = text_format(texts,
+                                "The script sets no execution.checkpointing.interval, and Flink "
+                                "takes no checkpoints by default. Without them, %s. Does your "
+                                "cluster set that interval?",
+                                table->without_checkpoints),
+            .remedy = "if so, you can also give its settings with --flink-config; if not, SET the "
+                      "interval in the script"});
+}
+
 void plan_report(struct generator *generator, struct report_run *run)
 {
     struct text_pool *texts = &generator->session->texts;
@@ -197,6 +219,7 @@ void plan_report(struct generator *generator, struct report_run *run)
     }
     run->violations = all;
     run->violation_count = count;
+    ask_about_checkpoints(generator, table);
     if (table->doubt_or_null != NULL && run->verdict != REPORT_FAILS) {
         summary_doubt(run, texts, table->doubt_or_null);
     }

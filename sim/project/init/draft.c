@@ -223,7 +223,16 @@ static void put_sql(struct draft *draft, const struct project_program *program)
     put_words(draft, "target", program->words, false);
     put_flink(draft, program);
     put_flink_config(draft, program);
-    put_comment(draft, "run: true    # with `records`, run the whole job and not only its sinks");
+    const struct source script = project_source(draft->project, program->path);
+    /* Samples can feed only such a source. */
+    if (source_mentions(&script, "scan.startup.mode|properties.group.id|'subscription'") &&
+        samples_find(draft->project, program).kind == SAMPLES_READY) {
+        draft_set(draft, "run", "true");
+        put_samples(draft, program);
+    } else {
+        put_comment(draft,
+                    "run: true    # with `records`, run the whole job and not only its sinks");
+    }
 }
 
 static void put_flink_job(struct draft *draft, const struct project_program *program)

@@ -2,6 +2,7 @@
 
 #include "scenarios/read/flink/settings.h"
 #include "scenarios/read/text_file.h"
+#include "scenarios/read/workers/markers.h"
 #include "sim/hosted/engines/fetched_jars.h"
 #include "sim/hosted/engines/java_flags.h"
 #include "sim/hosted/engines/jvm.h"
@@ -12,6 +13,7 @@
 #include "sim/os/words.h"
 
 #include <string.h>
+#include <sys/stat.h>
 
 #define PACKAGE  "io.sinkproof.flink.job."
 #define PROPERTY "-Dsinkproof.job."
@@ -19,6 +21,19 @@
 static bool has_ending(const char *name, const char *ending)
 {
     return strrchr(name, '.') != NULL && strcmp(strrchr(name, '.'), ending) == 0;
+}
+
+bool flink_job_has_samples(const char *script, const char *records_or_null)
+{
+    struct text_pool texts = {0};
+    struct bytes text = {0};
+    struct stat file;
+    const bool has = has_ending(script, ".sql") && records_or_null != NULL &&
+                     stat(records_or_null, &file) == 0 && S_ISREG(file.st_mode) &&
+                     file_read_text(&texts, records_or_null, &text) == ERR_OK &&
+                     words_find(text, BYTES_LITERAL(MARKER_PLACE), 0) < text.size;
+    text_pool_fini(&texts);
+    return has;
 }
 
 const char *flink_job_named(const struct options *options, bool is_subject)

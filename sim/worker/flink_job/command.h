@@ -32,4 +32,8 @@ const char *flink_job_command_make(struct text_pool *pool,
 /* Why a file cannot be checked because it is a PyFlink program; or NULL. */
 const char *flink_job_refuse_python(struct text_pool *pool, const char *file);
 
+/* Whether --records has samples for a SQL script's source, which makes the whole job run. The rows of a sink's table
+ * have no unique number to fill in. */
+bool flink_job_has_samples(const char *script, const char *records_or_null);
+
 #endif

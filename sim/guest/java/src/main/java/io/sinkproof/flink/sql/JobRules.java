@@ -14,6 +14,7 @@ import java.util.Set;
 final class JobRules {
   private static final List<String> MODES =
       List.of("execution.checkpointing.mode", "execution.checkpointing.consistency-mode");
+  private static final List<String> GENERATORS = List.of("datagen", "faker", "values");
 
   private JobRules() {}
 
@@ -40,6 +41,14 @@ final class JobRules {
       }
     }
     return cautions;
+  }
+
+  /** A script whose rows are generated stands for a table, and says nothing about a job. */
+  static boolean readsSource(Target target) {
+    return usedBy(target).stream()
+        .filter(source -> source != target.definition())
+        .map(source -> source.options().get("connector"))
+        .anyMatch(connector -> connector != null && !GENERATORS.contains(connector.value()));
   }
 
   private static Set<Definition> usedBy(Target target) {

@@ -351,6 +351,7 @@ final class SqlSink implements Planned<RowData>, DestinationReader {
     sql.put("words", wiring.hasFamilies() ? words : "");
     sql.put("long_keys", rows.mayHaveLongKeys());
     sql.put("job_cautions", JobRules.cautions(target, query, advice.commits()));
+    sql.put("reads_source", JobRules.readsSource(target));
     sql.put("findings", advice.findings.stream().map(PlanFinding::toMap).toList());
     sql.put("jobs", jobs.stream().map(WholeJob::toMap).toList());
     sql.putAll(
