@@ -55,7 +55,7 @@ def holding(lines: str, record: int, request: int, position: int) -> set[str]:
 
 def test_the_reader_knows_every_premise() -> None:
     folder = Path("reports/story/facts")
-    table = (folder / "premises.def").read_text() + (folder / "events.def").read_text()
+    table = (folder / "premises.def").read_text()
     assert set(re.findall(r'^X\(\w+, "([\w-]+)"', table, re.MULTILINE)) == set(premises.FACTS)
 
 

@@ -9,13 +9,14 @@ from runner import table
 
 STORY = Path("reports/story")
 PAIRS = tomllib.loads(Path("tools/cases/remedy_pairs.toml").read_text())
-TEXTS = dict(
-    re.findall(r'X\(REMEDY_(\w+),\s*"(.*)", ', (STORY / "words/remedies.def").read_text())
-)
-STEPS = re.findall(
-    r'X\(STEP_(\w+), "([\w-]+)",.*?REMEDY_(\w+), REMEDY_(\w+),',
-    (STORY / "facts/steps.def").read_text(),
+ROWS = re.findall(
+    r'X\(REMEDY_(?!NONE,)(\w+), (.*?), NEEDS.*?\n  "(.*?)"\)\n',
+    (STORY / "cause/remedies.def").read_text(),
     re.DOTALL,
+)
+TEXTS = {name: text for name, _, text in ROWS}
+WORDS = dict(
+    re.findall(r'X\((STEP_\w+), "([\w-]+)"', (STORY / "facts/steps.def").read_text())
 )
 HAZARDS = dict(
     re.findall(r'\[HAZARD_(\w+)\] =\s*\{"(/[\w-]+)"', (STORY / "cause/hazard.c").read_text())
@@ -30,11 +31,14 @@ def remedies_of(finding, is_worker):
     ).split("/")
     word = "fails" if parts[0] == "stall" and parts[-1][0].isupper() else parts[-1]
     is_of_job = parts[1] in ("InsertJob", "Query")
+    other = "SINK" if is_worker else "WORKER"
     return {
-        of_worker if is_worker else of_sink
-        for step, own, of_sink, of_worker in STEPS
-        if own == word and ("JOB" not in step or is_of_job)
-    } - {"NONE"}
+        name
+        for name, applies, _ in ROWS
+        if not applies.startswith((other, "JOB", "CONSUMER"))
+        for step in re.findall(r"STEP_\w+", applies)
+        if WORDS[step] == word and ("JOB" not in step or is_of_job)
+    }
 
 
 def expects(step, name):
@@ -69,7 +73,7 @@ def file_of(step):
 
 
 def test_every_remedy_has_a_pair():
-    assert STEPS and HAZARDS
+    assert WORDS and HAZARDS
     assert set(PAIRS) == set(TEXTS) | set(HAZARDS)
 
 

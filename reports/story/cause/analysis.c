@@ -1,122 +1,52 @@
 #include "reports/story/cause/analysis.h"
 
+#include "reports/story/cause/rules/rules.h"
 #include "reports/story/cause/title.h"
 #include "reports/story/journal/finding_text.h"
-#include "sim/core/link/failure.h"
-#include "sim/os/words.h"
 
-#include <inttypes.h>
-#include <string.h>
+#define FAILURES_SHOWN 3u
 
-uint32_t analysis_response(const struct analysis *analysis, uint32_t issued)
+uint32_t analysis_response(const struct analysis *analysis, uint32_t position)
 {
-    return trace_find(
-        analysis->run, WIRE_ANSWERED, trace_entry(analysis->run, issued)->request, analysis->end);
+    const uint32_t request = entry_request(analysis->run, position);
+    return trace_find(analysis->run, WIRE_ANSWERED, request, request == 0 ? 0 : analysis->end);
 }
 
-uint32_t analysis_request_of(const struct analysis *analysis, uint32_t position)
+bool analysis_has_succeeded(const struct analysis *analysis, uint32_t position)
 {
-    const bool is_entry = position < analysis->run->world->journal->count;
-    const uint32_t request = is_entry ? trace_entry(analysis->run, position)->request : 0;
-    return request == 0 ? NO_POSITION
-                        : trace_find(analysis->run, WIRE_ISSUED, request, position + 1);
+    const uint32_t response = analysis_response(analysis, position);
+    return is_found(response) && !trace_is_error(analysis->run, response);
 }
 
 bool analysis_carries(const struct analysis *analysis, uint32_t position)
 {
-    return analysis->diagnosis.chain.carries[trace_entry(analysis->run, position)->request];
+    return analysis->diagnosis.chain.carries[entry_request(analysis->run, position)];
 }
 
-bool analysis_is_of_worker(const struct analysis *analysis)
-{
-    return terms_of(analysis->run->world)->engine == TERMS_WORKER &&
-           analysis->run->transcript_or_null != NULL;
-}
-
-void analysis_add_request(struct analysis *analysis, uint32_t issued)
-{
-    if (issued == NO_POSITION) {
-        return;
-    }
-    const struct traced_run *run = analysis->run;
-    const uint32_t response = trace_find(
-        run, WIRE_ANSWERED, trace_entry(run, issued)->request, run->world->journal->count);
-    analysis->diagnosis.chain.has[issued] = true;
-    analysis->diagnosis.chain.has[response == NO_POSITION ? issued : response] = true;
-}
-
-void analysis_say(struct analysis *analysis, const char *text)
-{
-    analysis->diagnosis.message = "";
-    analysis->diagnosis.parts.count = 0;
-    analysis_say_more(analysis, text);
-}
-
-void analysis_say_seen(struct analysis *analysis)
-{
-    const char *heading = finding_text_heading(analysis->run, analysis->diagnosis.class);
-    analysis_say(analysis,
-                 text_format(analysis->run->texts,
-                             "%s%s%s",
-                             heading,
-                             heading[0] == '\0' ? "" : ": ",
-                             analysis->seen));
-}
-
-void analysis_say_more(struct analysis *analysis, const char *text)
-{
-    analysis_quote(analysis, MESSAGE_WORDS, NO_POSITION, text);
-}
-
-void analysis_quote(struct analysis *analysis,
-                    enum message_role role,
-                    uint32_t position,
-                    const char *text)
-{
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    CHECK(diagnosis->parts.count < MESSAGE_PARTS_MAX);
-    diagnosis->parts.items[diagnosis->parts.count++] = (struct message_part){text, role, position};
-    diagnosis->message = text_format(analysis->run->texts, "%s%s", diagnosis->message, text);
-}
-
-void analysis_quote_step(struct analysis *analysis, uint32_t position)
-{
-    analysis_quote(
-        analysis,
-        MESSAGE_STEP,
-        position,
-        text_format(analysis->run->texts, ": %s", trace_sentence(analysis->run, position)));
-}
-
-void analysis_point_at(struct analysis *analysis, uint32_t position)
-{
-    analysis->diagnosis.position = position;
-    analysis->diagnosis.request = analysis_request_of(analysis, position);
-}
-
-void analysis_settle(struct analysis *analysis, uint32_t position)
-{
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    analysis_point_at(analysis, position);
-    analysis_show(analysis, position);
-    memset(diagnosis->candidates, 0, sizeof diagnosis->candidates);
-    diagnosis->why_or_null = NULL;
-    diagnosis->remedy = REMEDY_OF_STEP;
-    diagnosis->circumstances = 0;
-}
-
-bool analysis_holds(const struct analysis *analysis, premise_set premises)
-{
-    const struct premise_subject subject = diagnosis_subject(analysis->run, &analysis->diagnosis);
-    return premises_check(&subject, premises).confirmed == premises;
-}
-
-bool analysis_holds_at(const struct analysis *analysis, premise_set premises, uint32_t position)
+struct premise_results
+analysis_check(const struct analysis *analysis, premise_set premises, uint32_t position)
 {
     struct premise_subject subject = diagnosis_subject(analysis->run, &analysis->diagnosis);
     subject.position = position;
-    subject.request = analysis_request_of(analysis, position);
-    return premises_check(&subject, premises).confirmed == premises;
+    subject.request = entry_sent_at(analysis->run, position);
+    return premises_check(&subject, premises);
+}
+
+bool analysis_holds(const struct analysis *analysis, premise_set premises, uint32_t position)
+{
+    return analysis_check(analysis, premises, position).confirmed == premises;
+}
+
+struct premise_delivery analysis_delivery(const struct analysis *analysis)
+{
+    const struct premise_subject subject = diagnosis_subject(analysis->run, &analysis->diagnosis);
+    return premise_delivery_of(&subject);
+}
+
+uint32_t analysis_failed_write(const struct analysis *analysis, uint32_t from, uint32_t until)
+{
+    const bool *carriers = analysis->diagnosis.chain.carries;
+    return LAST(analysis->run, from, until, .carriers = carriers, .test = entry_fails_request);
 }
 
 bool analysis_is_faulted(const struct traced_run *run, uint32_t at)
@@ -134,100 +64,96 @@ bool analysis_is_failed_connection(const struct traced_run *run, uint32_t at)
     return failure != NULL && failure_precedes_request(failure);
 }
 
-bool analysis_is_of_source(const struct port_method *method)
+bool analysis_is_failure(const struct traced_run *run, uint32_t at)
 {
-    return words_contain(FEED_READING_CALLS " " FEED_RELEASING_CALLS " Metadata FindCoordinator",
-                         bytes_of_text(method->name));
+    static const char of_source[] =
+        FEED_READING_CALLS " " FEED_RELEASING_CALLS " Metadata FindCoordinator";
+    return analysis_is_faulted(run, at) ? !words_contain(of_source, entry_method(run, at))
+                                        : analysis_is_failed_connection(run, at);
+}
+
+void analysis_frame(struct analysis *analysis, explainer *explain)
+{
+    explain(analysis);
+}
+
+void explain_no_more(struct analysis *analysis)
+{
+    (void)analysis;
+}
+
+void analysis_point_at(struct analysis *analysis, uint32_t position)
+{
+    analysis->diagnosis.position = position;
+    analysis->diagnosis.request = entry_sent_at(analysis->run, position);
+}
+
+void analysis_settle(struct analysis *analysis, uint32_t position)
+{
+    analysis_point_at(analysis, position);
+    analysis_show(analysis, position);
+    analysis->diagnosis.why_or_null = NULL;
+}
+
+void analysis_add(struct analysis *analysis, uint32_t position)
+{
+    chain_add_entry(&analysis->diagnosis.chain, position);
+    chain_add_request(analysis->run, &analysis->diagnosis.chain, position);
 }
 
 void analysis_show(struct analysis *analysis, uint32_t position)
 {
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    if (diagnosis->explains_or_null == NULL) {
-        diagnosis->explains_or_null = text_memory(
-            analysis->run->texts, (size_t)analysis->run->world->journal->count + 1, sizeof(bool));
+    analysis_add(analysis, position);
+    if (is_found(position)) {
+        analysis->diagnosis.explains[position] = true;
     }
-    analysis_add_request(analysis, analysis_request_of(analysis, position));
-    diagnosis->chain.has[position] = true;
-    diagnosis->explains_or_null[position] = true;
 }
 
-static bool is_failure(const struct analysis *analysis, uint32_t at)
-{
-    const struct traced_run *run = analysis->run;
-    if (!analysis_is_faulted(run, at)) {
-        return analysis_is_failed_connection(run, at);
-    }
-    const struct port_method *method =
-        trace_message(run, analysis_request_of(analysis, at))->method;
-    return method != NULL && !analysis_is_of_source(method);
-}
-
-struct failures analysis_failures(const struct analysis *analysis)
+void analysis_show_failures(struct analysis *analysis)
 {
     const struct premise_delivery delivery = analysis_delivery(analysis);
-    const struct traced_run *run = analysis->run;
-    struct failures found = {0};
-    for (uint32_t at = delivery.release; at-- > delivery.first;) {
-        if (trace_is_same_operator(trace_entry(run, at), trace_entry(run, delivery.first)) &&
-            is_failure(analysis, at)) {
-            if (found.count < FAILURES_SHOWN) {
-                found.last[found.count] = at;
-            }
-            found.first = at;
-            found.count++;
-        }
-    }
-    return found;
-}
-
-void analysis_show_failures(struct analysis *analysis, struct failures failures)
-{
-    for (uint32_t i = 0; i < failures.count && i < FAILURES_SHOWN; i++) {
-        analysis_show(analysis, failures.last[i]);
+    const struct pattern failure = {.by = delivery.first, .test = analysis_is_failure};
+    for (uint32_t i = 0, at = delivery.release; i < FAILURES_SHOWN; i++) {
+        at = search_last(analysis->run, delivery.first, at, failure);
+        analysis_show(analysis, at);
     }
 }
 
-uint32_t analysis_failed_write(const struct analysis *analysis, uint32_t from, uint32_t request)
+void analysis_say(struct analysis *analysis,
+                  enum message_role role,
+                  uint32_t position,
+                  const char *text)
 {
-    for (uint32_t at = request; at != NO_POSITION && at-- > from;) {
-        if (entry_fails_request(analysis->run, at) && analysis_carries(analysis, at)) {
-            return at;
-        }
-    }
-    return 0;
+    struct diagnosis *diagnosis = &analysis->diagnosis;
+    const char *start = role == MESSAGE_START ? "" : diagnosis->message;
+    diagnosis->parts.count = role == MESSAGE_START ? 0 : diagnosis->parts.count;
+    CHECK(diagnosis->parts.count < MESSAGE_PARTS_MAX);
+    diagnosis->parts.items[diagnosis->parts.count++] = (struct message_part){text, role, position};
+    diagnosis->message = text_format(analysis->run->texts, "%s%s", start, text);
 }
 
-struct premise_delivery analysis_delivery(const struct analysis *analysis)
+void analysis_say_seen(struct analysis *analysis)
 {
-    const struct premise_subject subject = diagnosis_subject(analysis->run, &analysis->diagnosis);
-    return premise_delivery_of(&subject);
-}
-
-bool analysis_refutes(const struct analysis *analysis, premise_set premises)
-{
-    const struct premise_subject subject = diagnosis_subject(analysis->run, &analysis->diagnosis);
-    return premises_check(&subject, premises).refuted != 0;
+    const char *heading = finding_text_heading(analysis->run, analysis->diagnosis.class);
+    const char *seen = finding_text(analysis->run, analysis->finding);
+    SAY(analysis, "%s%s%s", heading, heading[0] == '\0' ? "" : ": ", seen);
 }
 
 void analysis_say_lost(struct analysis *analysis, const char *was, const char *but)
 {
-    analysis_say(analysis,
-                 phrase(analysis->run,
-                        "data loss: {record} %" PRIu32 " was %s%s, but %s",
-                        analysis->diagnosis.record,
-                        was,
-                        analysis->covered,
-                        but));
+    const record_id record = analysis->diagnosis.record;
+    SAY(analysis, "data loss: {record} %u was %s%s, but %s", record, was, analysis->covered, but);
 }
 
 void analysis_say_released(struct analysis *analysis, const char *but)
 {
-    analysis_say(analysis,
-                 phrase(analysis->run,
-                        "data loss: {record} %" PRIu32 " was {released}, but %s",
-                        analysis->diagnosis.record,
-                        but));
+    SAY(analysis, "data loss: {record} %u was {released}, but %s", analysis->diagnosis.record, but);
+}
+
+void analysis_quote_step(struct analysis *analysis, uint32_t position)
+{
+    const char *quote = phrase(analysis->run, ": %s", trace_sentence(analysis->run, position));
+    analysis_say(analysis, MESSAGE_STEP, position, quote);
 }
 
 void analysis_add_logged(struct analysis *analysis, struct log_error error)
@@ -242,16 +168,11 @@ void analysis_list_candidates(struct analysis *analysis, const enum step_kind *s
 {
     struct diagnosis *diagnosis = &analysis->diagnosis;
     CHECK(diagnosis->step == STEP_UNDETERMINED);
-    CHECK(count > 1);
     CHECK(count < ARRAY_COUNT(diagnosis->candidates));
-    const char *why = "either";
-    for (size_t i = 0; i < count; i++) {
-        diagnosis->candidates[i] = steps[i];
-        why = text_format(analysis->run->texts,
-                          "%s%s %s",
-                          why,
-                          i == 0 ? "" : "; or",
-                          title_of_step(analysis->run, steps[i]));
+    memcpy(diagnosis->candidates, steps, count * sizeof *steps);
+    SAY_WHY(analysis, "either %s", title_of_step(analysis->run, steps[0]));
+    for (size_t i = 1; i < count; i++) {
+        const char *title = title_of_step(analysis->run, steps[i]);
+        SAY_WHY(analysis, "%s; or %s", diagnosis->why_or_null, title);
     }
-    diagnosis->why_or_null = why;
 }

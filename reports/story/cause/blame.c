@@ -1,11 +1,6 @@
 /* The diagnosis knows the deciding step; this finds the call in which the sink took it. */
 #include "reports/story/cause/blame.h"
 
-#include "reports/story/journal/entries.h"
-
-#include <inttypes.h>
-#include <string.h>
-
 #define BACKGROUND_AFTER SECONDS(5)
 
 static struct blamed_call blame(const struct analysis *analysis, uint32_t call, const char *what)
@@ -16,32 +11,24 @@ static struct blamed_call blame(const struct analysis *analysis, uint32_t call, 
     }
     const char *name = transcript_at(run->transcript_or_null, call)->text;
     return (struct blamed_call){
-        call, name, text_format(run->texts, "%s of %s %s", name, trace_lane(run, call), what)};
+        call, name, phrase(run, "%s of %s %s", name, trace_lane(run, call), what)};
 }
 
 /* The call of write that is in progress at an entry, or NO_POSITION. */
 static uint32_t write_at(const struct traced_run *run, uint32_t position)
 {
-    for (uint32_t at = position; at-- > 0;) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if ((entry->kind == HOST_RECORD || entry->kind == HOST_ACCEPTED) &&
-            trace_is_same_operator(entry, trace_entry(run, position))) {
-            return entry->kind == HOST_RECORD ? chain_call_before(run, position) : NO_POSITION;
-        }
-    }
-    return NO_POSITION;
+    const uint32_t last =
+        LAST(run, 0, position, .kind = HOST_RECORD, .or_kind = HOST_ACCEPTED, .by = position);
+    return trace_entry(run, last)->kind == HOST_RECORD ? chain_call_before(run, position)
+                                                       : NO_POSITION;
 }
 
 /* Whether an operator sent nothing for so long after a call that its next request is hardly of that call. */
 static bool is_quiet_after(const struct traced_run *run, uint32_t call, uint32_t issued)
 {
-    uint32_t first = call;
-    while (first < issued &&
-           (trace_entry(run, first)->kind != WIRE_ISSUED ||
-            !trace_is_same_operator(trace_entry(run, first), trace_entry(run, call)))) {
-        first++;
-    }
-    return trace_entry(run, first)->time - trace_entry(run, call)->time >= BACKGROUND_AFTER;
+    const uint32_t first = FIRST(run, call, issued, .kind = WIRE_ISSUED, .by = call);
+    return trace_entry(run, is_found(first) ? first : issued)->time >=
+           trace_entry(run, call)->time + BACKGROUND_AFTER;
 }
 
 static struct blamed_call blame_request(const struct analysis *analysis, const char *did)
@@ -53,37 +40,34 @@ static struct blamed_call blame_request(const struct analysis *analysis, const c
     }
     const uint32_t call = chain_subtask_call_before(run, issued);
     const char *sender = trace_sender(run, issued);
-    const char *request = text_format(
-        run->texts, "request %" PRIu32 ", which %s", trace_entry(run, issued)->request, did);
+    const char *request = phrase(run, "request %u, which %s", entry_request(run, issued), did);
     /* Only the calls of writers and committers are known, and they say nothing of another operator. */
     if (sender[0] != '\0' &&
         (call == NO_POSITION || strcmp(sender, trace_sender(run, call)) != 0)) {
         return (struct blamed_call){
-            issued,
-            sender,
-            text_format(run->texts, "the operator \"%s\" sent %s", sender, request)};
+            issued, sender, phrase(run, "the operator \"%s\" sent %s", sender, request)};
     }
     if (call != NO_POSITION && is_quiet_after(run, call, issued)) {
         return (struct blamed_call){
-            issued,
-            NULL,
-            text_format(run->texts, "probably a timer or background thread sent %s", request)};
+            issued, NULL, phrase(run, "probably a timer or background thread sent %s", request)};
     }
-    return blame(analysis, call, text_format(run->texts, "was the last call before %s", request));
+    return blame(analysis, call, phrase(run, "was the last call before %s", request));
 }
 
 /* The first call from an entry on: of its operator, or after a restart of any writer. */
 static uint32_t call_from(const struct analysis *analysis, uint32_t from, bool is_restore)
 {
-    bool has_started = false;
-    for (uint32_t at = from; from != 0 && at < analysis->end; at++) {
-        const struct journal_entry *entry = trace_entry(analysis->run, at);
-        has_started |= entry_starts(entry);
-        const bool is_of_operator = is_restore
-                                        ? has_started && lane_kind_of(entry->lane) == LANE_WRITER
-                                        : entry_has_operator_of(analysis->run, at, from);
-        const bool calls_sink = entry->kind == HOST_CALL && entry->code != HOST_CALL_UPGRADE;
-        if (is_of_operator && calls_sink && duty_at(analysis->run, at) != DUTY_CLOSE) {
+    const struct traced_run *run = analysis->run;
+    const uint32_t start = is_restore ? FIRST(run, from, analysis->end, ANY_START) : from;
+    FOR_EACH (at,
+              run,
+              start,
+              from == 0 ? 0 : analysis->end,
+              .kind = HOST_CALL,
+              .by = is_restore ? 0 : from) {
+        const struct journal_entry *call = trace_entry(run, at);
+        const bool is_of_operator = !is_restore || lane_kind_of(call->lane) == LANE_WRITER;
+        if (is_of_operator && call->code != HOST_CALL_UPGRADE && duty_at(run, at) != DUTY_CLOSE) {
             return at;
         }
     }
@@ -97,25 +81,24 @@ static struct blamed_call blame_return(const struct analysis *analysis, uint32_t
     const struct location *location = &analysis->location;
     const record_id record = analysis->diagnosis.record;
     const struct journal_entry *last = trace_entry(run, location->since);
-    const char *state =
-        text_format(run->texts, "although the service had not applied record %" PRIu32, record);
+    const char *state = phrase(run, "although the service had not applied record %u", record);
     if (location->place == PLACE_MEMORY && !analysis->tracking.has_commits) {
-        state = text_format(run->texts, "without having sent record %" PRIu32, record);
+        state = phrase(run, "without having sent record %u", record);
     } else if (location->place == PLACE_REQUEST || entry_has_bad_status(last)) {
-        state = text_format(run->texts,
-                            "although request %" PRIu32 ", %s record %" PRIu32 ", had %s%s",
-                            last->request,
-                            analysis->diagnosis.chain.carries[last->request] ? "with" : "for",
-                            record,
-                            last->kind == WIRE_ANSWERED ? "ended with " : "no response",
-                            last->kind == WIRE_ANSWERED ? port_code_name(last->code) : "");
+        state = phrase(run,
+                       "although request %u, %s record %u, had %s%s",
+                       last->request,
+                       analysis->diagnosis.chain.carries[last->request] ? "with" : "for",
+                       record,
+                       last->kind == WIRE_ANSWERED ? "ended with " : "no response",
+                       last->kind == WIRE_ANSWERED ? port_code_name(last->code) : "");
     }
     return blame(analysis,
                  record == 0 ? NO_POSITION : call,
-                 text_format(run->texts,
-                             "returned %s%s",
-                             call == analysis->tracking.pre_commit ? "its offset " : "",
-                             state));
+                 phrase(run,
+                        "returned %s%s",
+                        call == analysis->tracking.pre_commit ? "its offset " : "",
+                        state));
 }
 
 /* The journal has a call of write only if it sends a request, so the hand-over stands for it. */
@@ -124,14 +107,12 @@ static struct blamed_call blame_write(const struct analysis *analysis)
     const struct traced_run *run = analysis->run;
     const uint32_t handed = analysis->location.handed;
     const char *name = analysis->tracking.pre_commit != 0 ? "put" : "write";
-    return (struct blamed_call){handed,
-                                name,
-                                text_format(run->texts,
-                                            "%s of %s accepted record %" PRIu32
-                                            ", and no later call sent it",
-                                            name,
-                                            trace_lane(run, handed),
-                                            analysis->diagnosis.record)};
+    const char *harm = phrase(run,
+                              "%s of %s accepted record %u, and no later call sent it",
+                              name,
+                              trace_lane(run, handed),
+                              analysis->diagnosis.record);
+    return (struct blamed_call){handed, name, harm};
 }
 
 static uint32_t flush_of(const struct analysis *analysis)
@@ -175,16 +156,16 @@ struct blamed_call blame_find(const struct analysis *analysis)
     const struct traced_run *run = analysis->run;
     const struct diagnosis *diagnosis = &analysis->diagnosis;
     const struct step_type *step = &step_types[diagnosis->step];
-    const bool has_calls = run->world->kind_counts[HOST_CALL] > 0 &&
-                           run->transcript_or_null != NULL &&
-                           diagnosis->position < run->world->journal->count;
+    const bool has_calls =
+        run->world->kind_counts[HOST_CALL] > 0 && diagnosis->position < run->world->journal->count;
     if (has_calls && lacks_dead_letter(analysis)) {
-        return blame(analysis,
-                     flush_of(analysis),
-                     text_format(run->texts,
-                                 "returned before record %" PRIu32 " was in the dead letters",
-                                 diagnosis->record));
+        return blame(
+            analysis,
+            flush_of(analysis),
+            phrase(run, "returned before record %u was in the dead letters", diagnosis->record));
     }
+    const uint32_t restored =
+        diagnosis->step == STEP_NOT_RESTORED ? analysis->location.restored : diagnosis->position;
     switch (has_calls ? step->blame : BLAME_NOBODY) {
     case BLAME_NOBODY:
         return blame(analysis, NO_POSITION, "");
@@ -197,12 +178,7 @@ struct blamed_call blame_find(const struct analysis *analysis)
     case BLAME_COMMIT:
         return blame_return(analysis, call_from(analysis, analysis->tracking.commit.call, false));
     case BLAME_RESTORE:
-        return blame(analysis,
-                     call_from(analysis,
-                               diagnosis->step == STEP_NOT_RESTORED ? analysis->location.restored
-                                                                    : diagnosis->position,
-                               true),
-                     step->action);
+        return blame(analysis, call_from(analysis, restored, true), step->action);
     case BLAME_REQUEST:
         return blame_request(analysis,
                              diagnosis->class == FINDING_LEAK ? "created it" : step->action);

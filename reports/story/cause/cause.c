@@ -2,11 +2,9 @@
 
 #include "reports/story/cause/cause_name.h"
 #include "reports/story/facts/similarity.h"
-#include "reports/story/journal/entries.h"
+#include "reports/story/journal/search.h"
 #include "sim/core/reading.h"
 #include "sinks/base/digest.h"
-
-#include <string.h>
 
 /* A diagnosis reads the whole journal, and a run must not take so long that it counts as a hang. These
  * bound the entries that are read for each similarity. */
@@ -40,14 +38,13 @@ static void add(struct causes *causes, const struct cause *cause)
         triggers_add(&causes->list[same - causes->list].triggers, cause->triggers.text);
         return;
     }
-    uint32_t at = causes->count;
-    causes->count += causes->count < CAUSES_MAX ? 1 : 0;
-    for (; at > 0 && causes->list[at - 1].severity > cause->severity; at--) {
-        if (at < CAUSES_MAX) {
-            causes->list[at] = causes->list[at - 1];
-        }
+    uint32_t at = 0;
+    while (at < causes->count && causes->list[at].severity <= cause->severity) {
+        at++;
     }
     if (at < CAUSES_MAX) {
+        causes->count += causes->count < CAUSES_MAX;
+        memmove(causes->list + at + 1, causes->list + at, (causes->count - at - 1) * sizeof *cause);
         causes->list[at] = *cause;
     }
 }
@@ -64,10 +61,10 @@ static struct result_finding violation_at(const struct judge_log *all, uint32_t 
     return violation;
 }
 
-/* The first violation of a class that is about a record, or with 0 about anything, at or after a
- * position; all->count if there is none. */
-static uint32_t
-find_first(const struct judge_log *all, enum finding_class class, record_id record, uint32_t from)
+uint32_t cause_find_violation(const struct judge_log *all,
+                              enum finding_class class,
+                              record_id record,
+                              uint32_t from)
 {
     uint32_t index = 0;
     for (; index < all->count; index++) {
@@ -110,8 +107,7 @@ static uint32_t find_duplicate(const struct traced_run *run, uint32_t position)
 static uint32_t count_missing(const struct traced_run *run, uint32_t until)
 {
     const struct judge_log *all = &run->transcript_or_null->violations;
-    bool *is_missing =
-        text_memory(run->texts, (size_t)run->transcript_or_null->log->record_count + 1, 1);
+    bool *is_missing = record_flags(run);
     uint32_t count = 0;
     for (uint32_t i = 0; i < all->count; i++) {
         const struct finding *finding = &all->items[i].finding;
@@ -131,7 +127,7 @@ static uint32_t find_wrong_value(const struct traced_run *run,
                                  const struct diagnosis *diagnosis)
 {
     const struct judge_log *all = &run->transcript_or_null->violations;
-    const uint32_t own = find_first(all, FINDING_CORRUPT, 0, diagnosis->altered);
+    const uint32_t own = cause_find_violation(all, FINDING_CORRUPT, 0, diagnosis->altered);
     if (diagnosis->altered != 0 && own < all->count &&
         all->items[own].finding.position == diagnosis->altered) {
         return own;
@@ -143,7 +139,8 @@ static uint32_t find_wrong_value(const struct traced_run *run,
         diagnosis->unknown_value_count > 0 &&
         (has_damaged_value ||
          diagnosis->unknown_value_count >= count_missing(run, finding->position));
-    return has_key || may_be_among_unknown ? find_first(all, FINDING_CORRUPT, 0, 0) : all->count;
+    return has_key || may_be_among_unknown ? cause_find_violation(all, FINDING_CORRUPT, 0, 0)
+                                           : all->count;
 }
 
 /* Another violation that is the same transition of the same record, or the failure of a job that still holds
@@ -159,15 +156,16 @@ static uint32_t find_origin(const struct traced_run *run,
         return find_duplicate(run, diagnosis->position);
     }
     if (step == STEP_REPLAYED || step == STEP_REPEATED_FROM_STATE) {
-        return find_first(all, FINDING_EARLY_VISIBILITY, diagnosis->record, 0);
+        return cause_find_violation(all, FINDING_EARLY_VISIBILITY, diagnosis->record, 0);
     }
     if (step == STEP_UNKNOWN && diagnosis->class == FINDING_JOB_FAILED) {
-        return find_first(all, FINDING_STUCK, 0, 0); /* checkpoints that time out restart it */
+        return cause_find_violation(
+            all, FINDING_STUCK, 0, 0); /* checkpoints that time out restart it */
     }
     /* The rows of committables that a finished job leaves behind are each traced as lost. */
     if (diagnosis->class == FINDING_COMMITTABLE &&
         finding->position + 1 == run->world->journal->count) {
-        return find_first(all, FINDING_LOSS, 0, finding->position);
+        return cause_find_violation(all, FINDING_LOSS, 0, finding->position);
     }
     const bool is_late = step == STEP_UNKNOWN && diagnosis->class == FINDING_STALLED_READERS;
     if (diagnosis->record == 0 ||
@@ -178,12 +176,12 @@ static uint32_t find_origin(const struct traced_run *run,
     if (wrong < all->count || diagnosis->was_visible) {
         return wrong;
     }
-    const uint32_t discarded = find_first(all, FINDING_DISCARDED, diagnosis->record, 0);
+    const uint32_t discarded = cause_find_violation(all, FINDING_DISCARDED, diagnosis->record, 0);
     if (discarded < all->count && step != STEP_DROPPED) {
         return discarded;
     }
     /* A record that is missing at a checkpoint, late, and missing at the end was lost once. */
-    const uint32_t lost = find_first(all, FINDING_LOSS, diagnosis->record, 0);
+    const uint32_t lost = cause_find_violation(all, FINDING_LOSS, diagnosis->record, 0);
     if (lost < all->count && step != STEP_MISPLACED) {
         const struct finding *loss = &all->items[lost].finding;
         if (loss->position < finding->position || (is_late && !diagnosis->is_held)) {
@@ -205,24 +203,17 @@ narrow_restart(const struct traced_run *run, const struct diagnosis *diagnosis, 
     if (!is_restart_loop && strcmp(cause->triggers.text, TRIGGER_RESTART) != 0) {
         return;
     }
-    const struct journal *journal = run->world->journal;
-    const char *failure =
-        is_restart_loop ? transcript_at(run->transcript_or_null, diagnosis->failure)->text : "";
-    uint64_t subtasks = 0;
-    for (uint32_t i = 0; i < journal->count && i < cause->violation.finding.position; i++) {
-        const struct journal_entry *entry = trace_entry(run, i);
-        if (is_restart_loop && entry->kind == HOST_HALF_FAILED &&
-            strcmp(transcript_at(run->transcript_or_null, i)->text, failure) == 0) {
-            return; /* the loop has begun */
-        }
-        if (entry->kind == HOST_CALL && entry->code == HOST_CALL_UPGRADE) {
-            cause->triggers = (struct triggers){TRIGGER_UPGRADE};
-            return;
-        }
-        if (entry->kind == HOST_JOB_STARTED && subtasks != 0 && entry->a != subtasks) {
-            cause->triggers = (struct triggers){TRIGGER_RESCALE};
-        }
-        subtasks = entry->kind == HOST_JOB_STARTED ? entry->a : subtasks;
+    /* What follows the first round of a loop has not caused it. */
+    const struct transcript *transcript = run->transcript_or_null;
+    uint32_t end = cause->violation.finding.position;
+    FOR_EACH (at, run, 0, is_restart_loop ? end : 0, .kind = HOST_HALF_FAILED) {
+        const char *failure = transcript_at(transcript, diagnosis->failure)->text;
+        end = strcmp(transcript_at(transcript, at)->text, failure) == 0 ? at : end;
+    }
+    if (HAS(run, 0, end, EVENT(HOST_CALL, HOST_CALL_UPGRADE))) {
+        cause->triggers = (struct triggers){TRIGGER_UPGRADE};
+    } else if (HAS(run, 0, end, .test = entry_rescales)) {
+        cause->triggers = (struct triggers){TRIGGER_RESCALE};
     }
 }
 

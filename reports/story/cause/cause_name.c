@@ -4,14 +4,11 @@
 #include "reports/story/journal/entries.h"
 #include "reports/story/journal/phrase.h"
 #include "reports/story/journal/stack_trace.h"
-#include "sim/core/engine/descriptor.h"
 #include "sim/core/ledger/oracle_ledger.h"
 #include "sim/core/ledger/oracle_set.h"
 #include "sim/core/model.h"
-#include "sim/os/words.h"
 
 #include <stdio.h>
-#include <string.h>
 
 static const struct {
     const char *ending; /* of an id */
@@ -242,7 +239,7 @@ static const char *role_of(const struct traced_run *run, uint32_t position)
 static const char *request_name(const struct traced_run *run, uint32_t issued)
 {
     const struct port_method *method = trace_message(run, issued)->method;
-    if (issued == NO_POSITION || method == NULL) {
+    if (method == NULL) {
         return "";
     }
     return method->service->method_count == 1 ? role_of(run, issued) : method->name;
@@ -261,8 +258,7 @@ static const char *method_name(const struct traced_run *run, const struct diagno
     if (method[0] != '\0') {
         return method;
     }
-    const bool is_of_operator = diagnosis->position < count &&
-                                ledger_is_sink_lane(trace_entry(run, diagnosis->position)->lane);
+    const bool is_of_operator = ledger_is_sink_lane(entry_at(run, diagnosis->position)->lane);
     return is_of_operator ? role_of(run, diagnosis->position) : "";
 }
 
@@ -312,14 +308,37 @@ static const char *failure_name(const struct traced_run *run, uint32_t failure)
                              port_code_name((uint8_t)entry->a));
 }
 
-static const char *leak_name(const struct journal_entry *entry)
+/* A leak is named by what grows, and by the kind of entry at which it does. */
+static void
+name_leak(const struct traced_run *run, uint32_t at, const char **word, const char **title)
 {
-    if (entry->kind != HOST_CONTRACT) {
-        return "resources";
+    static const struct {
+        const char *word;
+        const char *title;
+    } of_memory[JOURNAL_KIND_COUNT] = {
+        [HOST_ACCEPTED] = {"outage/memory",
+                           "the {sink} takes {records} without a bound during an outage"},
+        [HOST_BARRIER] = {"backlog/memory",
+                          "the task buffers a backlog without a bound until its next flush"},
+        [WORLD_CREATED] = {"destinations/memory",
+                           "the {sink} never lets go of a destination that it no longer writes to"},
+    };
+    const struct journal_entry *entry = entry_at(run, at);
+    const uint64_t when = entry->kind == HOST_CONTRACT ? entry->b : 0;
+    const char *names = when == 0 ? "" : transcript_at(run->transcript_or_null, at)->text;
+    *word = entry->kind != HOST_CONTRACT            ? "resources"
+            : entry->code == CONTRACT_LEAK          ? "memory"
+            : entry->code == CONTRACT_THREAD_GROWTH ? "threads"
+                                                    : "connections";
+    *title = phrase(run, "the {sink} leaves %s behind", *word);
+    if (when == HOST_JOB_STARTED) {
+        *word = phrase(run, "restart/%s", *word);
+        *title = phrase(run, "%s each time that it is restarted", *title);
+    } else if (when < JOURNAL_KIND_COUNT && of_memory[when].word != NULL) {
+        *word = of_memory[when].word;
+        *title = phrase_of_table(run, of_memory[when].title);
     }
-    return entry->code == CONTRACT_LEAK            ? "memory"
-           : entry->code == CONTRACT_THREAD_GROWTH ? "threads"
-                                                   : "connections";
+    *word = names[0] == '\0' ? *word : phrase(run, "%s/%s", *word, names);
 }
 
 /* Of a violation without a known kind of step. Oracles that see the same thing give the same class. */
@@ -329,44 +348,15 @@ static void name_unknown(const struct traced_run *run,
                          const char **word,
                          const char **title)
 {
-    const struct finding *finding = &cause->violation.finding;
     const struct oracle_type *oracle = oracle_types[cause->violation.oracle];
-    const struct journal_entry none = {0};
-    const struct journal_entry *entry = finding->position < run->world->journal->count
-                                            ? trace_entry(run, finding->position)
-                                            : &none;
+    const struct journal_entry *entry = entry_at(run, cause->violation.finding.position);
+    const bool breaks_contract =
+        diagnosis->class == FINDING_CONTRACT && entry->kind == HOST_CONTRACT;
     *word = finding_class_heading(diagnosis->class);
-    *title = text_format(run->texts, "it is not true that %s", oracle->sentence);
-    if (diagnosis->class == FINDING_LEAK ||
-        (diagnosis->class == FINDING_CONTRACT && entry_is(entry, HOST_CONTRACT, CONTRACT_LEAK))) {
-        const char *kind = leak_name(entry);
-        const bool is_of_restarts = entry->kind == HOST_CONTRACT && entry->b == HOST_JOB_STARTED;
-        *word = is_of_restarts ? text_format(run->texts, "restart/%s", kind) : kind;
-        const bool is_of_outage = entry->kind == HOST_CONTRACT && entry->b == HOST_ACCEPTED;
-        *word = is_of_outage ? "outage/memory" : *word;
-        const bool is_of_backlog = entry->kind == HOST_CONTRACT && entry->b == HOST_BARRIER;
-        *word = is_of_backlog ? "backlog/memory" : *word;
-        const bool is_of_destinations = entry->kind == HOST_CONTRACT && entry->b == WORLD_CREATED;
-        *word = is_of_destinations ? "destinations/memory" : *word;
-        const char *names = entry->kind == HOST_CONTRACT && entry->b != 0
-                                ? transcript_at(run->transcript_or_null, finding->position)->text
-                                : "";
-        *word = names[0] == '\0' ? *word : text_format(run->texts, "%s/%s", *word, names);
-        *title = phrase(run,
-                        "the {sink} leaves %s behind%s",
-                        kind,
-                        is_of_restarts ? " each time that it is restarted" : "");
-        *title =
-            is_of_destinations
-                ? phrase(run,
-                         "the {sink} never lets go of a destination that it no longer writes to")
-                : *title;
-        *title = is_of_outage
-                     ? phrase(run, "the {sink} takes {records} without a bound during an outage")
-                     : *title;
-        *title = is_of_backlog ? "the task buffers a backlog without a bound until its next flush"
-                               : *title;
-    } else if (diagnosis->class == FINDING_CONTRACT && entry->kind == HOST_CONTRACT) {
+    *title = phrase(run, "it is not true that %s", oracle->sentence);
+    if (diagnosis->class == FINDING_LEAK || (breaks_contract && entry->code == CONTRACT_LEAK)) {
+        name_leak(run, cause->violation.finding.position, word, title);
+    } else if (breaks_contract) {
         *word = contract_rule_name(entry->code);
         *title = entry->code == CONTRACT_NOT_ASSIGNED
                      ? "the task dies, because it seeks or pauses a partition that it has lost"

@@ -15,7 +15,6 @@
 #define STAGED     " read1 send1 ok barrier1 stage ack1 complete1 "
 #define TWO_STAGED " read1 read2 barrier1 stage1 stage2 ack1 complete1 "
 
-/* In the order of the table. */
 static const struct example {
     const char *cause;
     enum step_kind step;
@@ -24,8 +23,9 @@ static const struct example {
     const char *journal;
 } examples[] = {
     /* clang-format off */
-    {"loss_not_shown", STEP_UNDETERMINED, FINDING_LOSS, "none", "read1 put-threw read2 send2 store2 ok" END},
-    {"cause_not_shown", STEP_UNEXPLAINED, FINDING_ORDER, "none", "read1 read2 send2 store2 +old send1 store1"},
+    /* The journal lacks a premise of these two steps. */
+    {"passed_over", STEP_UNDETERMINED, FINDING_LOSS, "none", "read1 put-threw read2 send2 store2 ok" END},
+    {"write_of_earlier_attempt", STEP_UNEXPLAINED, FINDING_ORDER, "none", "read1 read2 send2 store2 +old send1 store1"},
     {"left_in_client_queue", STEP_ACKNOWLEDGED_EARLY, FINDING_LOSS, "restart",
      "+worker read1 send1 inject unavailable calls-queue1 release1 +later kill start"},
     {"job_dropped_as_late", STEP_JOB_DROPPED_AS_LATE, FINDING_LOSS, "none", "+flink read1 job-late release1"},
@@ -33,6 +33,8 @@ static const struct example {
      "+flink read2 kill start job-submitted job-expires read1 release1"},
     {"job_state_lost", STEP_JOB_STATE_LOST, FINDING_CORRUPT, "restart",
      "+flink read2 job-checkpoint job-completes kill start job-submitted read1 send1 store +audit:wrong-value"},
+    {"job_state_lost_in_value", STEP_JOB_STATE_LOST, FINDING_CORRUPT, "restart",
+     "+flink read2 job-checkpoint job-completes kill start job-submitted read1 send1 store"},
     {"job_not_notified", STEP_JOB_NOT_NOTIFIED, FINDING_LOSS, "checkpoint",
      "+flink read1 job-checkpoint job-aborts release1"},
     {"job_began_beyond", STEP_OFFSET_RESET, FINDING_LOSS, "restart",
@@ -89,7 +91,7 @@ static const struct example {
      "+worker read1 get inject unavailable release1"},
     {"unsent_at_rebalance", STEP_UNSENT_AT_REBALANCE, FINDING_LOSS, "none", "+worker read1 send:JoinGroup ok pass1"},
     {"requests_unreadable", STEP_ACKNOWLEDGED_EARLY, FINDING_LOSS, "none", "+worker read1 send store ok release1"},
-    {"unsent_without_failure", STEP_ACKNOWLEDGED_UNSENT, FINDING_LOSS, "none", "+worker read1 release1"},
+    {"acknowledged_unsent", STEP_ACKNOWLEDGED_UNSENT, FINDING_LOSS, "none", "+worker read1 release1"},
     {"refused_batch_committed", STEP_STALE_OFFSET, FINDING_LOSS, "none", "read1 put-threw revoke pre-commit offsets1"},
     {"refused_batch_committed", STEP_STALE_OFFSET, FINDING_FINAL_VALUE, "none",
      "read1 send1 store1 ok read3 put-threw revoke pre-commit offsets call"},
@@ -125,20 +127,20 @@ static const struct example {
     {"dropped_silently", STEP_NOT_STORED, FINDING_LOSS, "none", "read1 send1 ok +job send +job ok +job" END},
     {"dropped_silently", STEP_NOT_STORED, FINDING_LOSS, "none", "read1 send1 ok" END},
     {"logged_and_dropped", STEP_LOGGED_AND_DROPPED, FINDING_LOSS, "none", "read1 +warn accept1" END},
-    {"last_commit_incomplete", STEP_COMMIT_INCOMPLETE, FINDING_LOSS, "none",
+    {"tracked_step", STEP_COMMIT_INCOMPLETE, FINDING_LOSS, "none",
      "+worker +offset read1 send1 ok send ok release1"},
     {"ended_before_retry", STEP_UNDETERMINED, FINDING_LOSS, "PERMISSION_DENIED",
      "read1 send1 denied release1 kill start"},
     {"written_elsewhere", STEP_MISPLACED, FINDING_LOSS, "none", "read1 send1 +outside store ok" END},
-    {"restore_or_earlier_step", STEP_UNDETERMINED, FINDING_LOSS, "none", "read1" CHECKPOINT "start1" END},
-    {"restore_or_earlier_step", STEP_UNDETERMINED, FINDING_LOSS, "timeout", "read1 send1 cancel" CHECKPOINT END},
-    {"restore_or_earlier_step", STEP_UNDETERMINED, FINDING_LOSS, "none",
+    {"several_candidates", STEP_UNDETERMINED, FINDING_LOSS, "none", "read1" CHECKPOINT "start1" END},
+    {"several_candidates", STEP_UNDETERMINED, FINDING_LOSS, "timeout", "read1 send1 cancel" CHECKPOINT END},
+    {"several_candidates", STEP_UNDETERMINED, FINDING_LOSS, "none",
      "read1 send denied" CHECKPOINT "start1 read2 send2 store2 ok" END},
     {"not_restored", STEP_NOT_RESTORED, FINDING_LOSS, "restart",
      "read1" CHECKPOINT "send1 denied throw stop start1 read2 send2 store2 ok" END},
     {"retry_not_awaited", STEP_NOT_FLUSHED, FINDING_LOSS, "checkpoint",
      "read1 accept1 send1 cancel barrier1 ack1 complete1 +decided send1"},
-    {"given_up_or_in_backoff", STEP_UNDETERMINED, FINDING_LOSS, "timeout", "read1 accept1 send1 cancel" END},
+    {"several_candidates", STEP_UNDETERMINED, FINDING_LOSS, "timeout", "read1 accept1 send1 cancel" END},
     {"commit_not_called", STEP_COMMIT_NOT_CALLED, FINDING_LOSS, "none", STAGED "commit send denied start1" END},
     {"no_committable", STEP_NO_COMMITTABLE, FINDING_LOSS, "none", "read1 read2 barrier1 stage2 ack1 complete1"},
     {"commit_incomplete", STEP_COMMIT_INCOMPLETE, FINDING_LOSS, "none", STAGED "commit send ok return"},
@@ -292,9 +294,9 @@ static const struct example {
      "read1 send1 hide1 ok send:EndTxn exists" END},
     {"written_without_committable", STEP_NO_COMMITTABLE, FINDING_LOSS, "none",
      "read1 send1 hide1 ok" CHECKPOINT END "+committer return"},
-    {"written_only", STEP_UNCOMMITTED, FINDING_LOSS, "none", "read1 send1 hide1 ok" CHECKPOINT END},
-    {"written_only", STEP_UNCOMMITTED, FINDING_LOSS, "restart", "read1 send1 hide1 ok" CHECKPOINT "start1" END},
-    {"wrong_rows_retried", STEP_WRONG_RETRY, FINDING_LOSS, "rejected",
+    {"tracked_step", STEP_UNCOMMITTED, FINDING_LOSS, "none", "read1 send1 hide1 ok" CHECKPOINT END},
+    {"tracked_step", STEP_UNCOMMITTED, FINDING_LOSS, "restart", "read1 send1 hide1 ok" CHECKPOINT "start1" END},
+    {"tracked_step", STEP_WRONG_RETRY, FINDING_LOSS, "rejected",
      "read1 read2 send12 store2 rejected send2 ok" END},
     {"tracked_step", STEP_DISCARDED, FINDING_LOSS, "none",
      "read1 send1 ok send +job ok +job delete ok send rejected +job" END},
@@ -329,10 +331,10 @@ static const struct example {
     {"tracked_step", STEP_DROPPED, FINDING_LOSS, "none", "read1 drop1" END},
     {"tracked_step", STEP_ERROR_IGNORED, FINDING_LOSS, "PERMISSION_DENIED", "read1 send1 denied release1"},
     {"tracked_step", STEP_SOURCE_GONE, FINDING_LOSS, "none", "read1 start unreadable1" END},
-    {"transaction_not_committed", STEP_NO_COMMIT, FINDING_LOSS, "end-of-input", "+sql read1 send1 ok" END},
-    {"success_without_effect", STEP_NOT_STORED, FINDING_FINAL_VALUE, "none",
+    {"tracked_step", STEP_NO_COMMIT, FINDING_LOSS, "end-of-input", "+sql read1 send1 ok" END},
+    {"tracked_step", STEP_NOT_STORED, FINDING_FINAL_VALUE, "none",
      "read1 send1 store1 ok read2 send2 ok" END},
-    {"later_call_unclear", STEP_UNDETERMINED, FINDING_LOSS, "none", TWO_STAGED "commit1 send1 hide1 ok return"},
+    {"tracked_step", STEP_UNDETERMINED, FINDING_LOSS, "none", TWO_STAGED "commit1 send1 hide1 ok return"},
     {"uncommitted_input", STEP_UNCOMMITTED_INPUT, FINDING_CORRUPT, "none",
      "+worker inject:aborted_only send1 store1 +no-record"},
     {"wrong_value", STEP_WRONG_VALUE, FINDING_CORRUPT, "none", "read1 send1 store"},

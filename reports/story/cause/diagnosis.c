@@ -1,18 +1,12 @@
 #include "reports/story/cause/diagnosis.h"
 
-#include "reports/story/cause/analysis.h"
 #include "reports/story/cause/blame.h"
 #include "reports/story/cause/causes.h"
 #include "reports/story/cause/earlier_requests.h"
 #include "reports/story/cause/rules/rules.h"
-#include "reports/story/facts/worker_steps.h"
-#include "reports/story/journal/finding_text.h"
 #include "sim/core/audit.h"
-#include "sim/core/engine/descriptor.h"
 #include "sim/core/ledger/oracle_ledger.h"
 #include "sim/core/reading.h"
-
-#include <inttypes.h>
 
 #define SIDE_REQUESTS_MAX 3u
 
@@ -21,22 +15,16 @@
 static void add_faulted_requests(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
-    const uint32_t count =
+    const uint32_t end =
         run->world->kind_counts[HOST_INJECTED] > SIDE_REQUESTS_MAX ? 0 : run->world->journal->count;
-    for (uint32_t at = 0; at < count; at++) {
-        const struct journal_entry *fault = trace_entry(run, at);
-        const uint32_t issued = fault->kind != HOST_INJECTED || fault->request == 0
-                                    ? NO_POSITION
-                                    : trace_find(run, WIRE_ISSUED, fault->request, count);
-        if (issued == NO_POSITION) {
-            continue;
-        }
-        analysis->diagnosis.chain.has[at] = true;
-        analysis_add_request(analysis, issued);
+    FOR_EACH (fault, run, 0, end, .kind = HOST_INJECTED) {
+        const uint32_t issued = trace_find(run, WIRE_ISSUED, entry_request(run, fault), end);
         const struct printed_message *first = trace_message(run, issued);
-        for (uint32_t later = issued + 1; later < count && first->record_count > 0; later++) {
+        chain_add_entry(&analysis->diagnosis.chain, is_found(issued) ? fault : 0);
+        analysis_add(analysis, issued);
+        FOR_EACH (later, run, issued + 1, first->record_count > 0 ? end : 0, .kind = WIRE_ISSUED) {
             if (chain_is_sent_at(run, later, first->records[0])) {
-                analysis_add_request(analysis, later);
+                analysis_add(analysis, later);
                 break;
             }
         }
@@ -48,38 +36,31 @@ static void add_requests_of_close(struct analysis *analysis, uint32_t end)
 {
     const struct traced_run *run = analysis->run;
     uint32_t added = 0;
-    for (uint32_t at = 0; at < end; at++) {
-        const struct journal_entry *close = trace_entry(run, at);
-        for (uint32_t later = at; close->kind == HOST_CLOSE && later < end; later++) {
-            const struct journal_entry *entry = trace_entry(run, later);
-            if (entry->lane == close->lane && entry->kind == HOST_CLOSED) {
-                break;
-            }
-            if (entry_is_request_by(run, later, at) &&
-                trace_message(run, later)->names[0] != '\0') {
-                analysis_add_request(analysis, later);
-                if (++added == SIDE_REQUESTS_MAX) {
-                    return;
-                }
+    FOR_EACH (close, run, 0, end, .kind = HOST_CLOSE) {
+        const uint32_t closed = FIRST(run, close, end, .kind = HOST_CLOSED, .by = close);
+        FOR_EACH (
+            at, run, close, is_found(closed) ? closed : end, .kind = WIRE_ISSUED, .by = close) {
+            if (trace_message(run, at)->names[0] != '\0' && added++ < SIDE_REQUESTS_MAX) {
+                analysis_add(analysis, at);
             }
         }
     }
 }
 
 /* Add what else the finding is about to the chain of its record. */
-static void widen_chain(struct analysis *analysis, const struct finding *finding)
+static void widen_chain(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
+    const struct finding *finding = analysis->finding;
     struct diagnosis *diagnosis = &analysis->diagnosis;
     struct chain *chain = &diagnosis->chain;
     const lane who = trace_entry(run, diagnosis->position)->lane;
     if (chain->record != 0 && finding->other != 0) {
         const struct chain other = chain_to_reader(run, finding->other, finding->reader_class);
         for (uint32_t at = 0; at < run->world->journal->count; at++) {
-            chain->has[at] = chain->has[at] || other.has[at];
+            chain->has[at] |= other.has[at];
         }
-        diagnosis->chain_of =
-            phrase(run, "{records} %" PRIu32 " and %" PRIu32, chain->record, finding->other);
+        diagnosis->chain_of = phrase(run, "{records} %u and %u", chain->record, finding->other);
     } else if (chain->record == 0 && finding->resource != 0) {
         chain_add_resource(run, chain, finding->resource);
         diagnosis->chain_of = trace_resource(run, finding->resource);
@@ -94,17 +75,16 @@ static void widen_chain(struct analysis *analysis, const struct finding *finding
         add_faulted_requests(analysis);
         add_requests_of_close(analysis, diagnosis->step == STEP_FAILURE ? diagnosis->position : 0);
     }
-    if (engine_descriptor_of_run(run->world)->fetches_input) {
+    if (analysis->is_worker || analysis->is_job) {
         add_faulted_requests(analysis);
     }
     chain_add_calls(run, chain);
-    worker_steps_add(run, diagnosis->record, chain);
+    history_add_release(run, chain);
 }
 
 static enum topic
 topic_of(const struct traced_run *run, const struct finding *finding, record_id record)
 {
-    const bool has_rows = record != 0 && run->transcript_or_null != NULL;
     if (engine_descriptor_of_run(run->world)->fetches_input &&
         finding->subject_kind == SUBJECT_EFFECT && finding->subject < AUDIT_FLAW_COUNT) {
         return TOPIC_AUDIT;
@@ -121,14 +101,44 @@ topic_of(const struct traced_run *run, const struct finding *finding, record_id 
     case FINDING_DEAD_TASK:
         return TOPIC_DEAD_TASK;
     case FINDING_FINAL_VALUE:
-        return has_rows ? TOPIC_FINAL_VALUE : TOPIC_OTHER;
+        return record != 0 ? TOPIC_FINAL_VALUE : TOPIC_OTHER;
     case FINDING_ORDER:
         return finding->resource == 0 ? TOPIC_ORDER : TOPIC_OTHER;
     case FINDING_STALLED_READERS:
-        return has_rows ? TOPIC_READERS : TOPIC_OTHER;
+        return record != 0 ? TOPIC_READERS : TOPIC_OTHER;
     default:
         return TOPIC_OTHER;
     }
+}
+
+/* A step is stated only if the journal shows its premises. Otherwise the id of a loss keeps it as a candidate, so that
+ * a run which does show it stands for this one too. */
+static void check_premises(struct analysis *analysis)
+{
+    const struct traced_run *run = analysis->run;
+    struct diagnosis *diagnosis = &analysis->diagnosis;
+    const enum step_kind step = diagnosis->step;
+    if (step_types[step].premises == 0 || diagnosis->position >= run->world->journal->count) {
+        return;
+    }
+    const struct premise_subject subject = diagnosis_subject(run, diagnosis);
+    const struct premise_results found = premises_check(&subject, step_types[step].premises);
+    if (premises_support(found)) {
+        diagnosis->premises |= found.confirmed;
+        return;
+    }
+    const uint32_t release = trace_release_of(run, diagnosis->record);
+    analysis_show(analysis, diagnosis->position);
+    analysis_settle(analysis, release < diagnosis->end ? release : diagnosis->position);
+    diagnosis->step = step <= STEP_SOURCE_GONE ? STEP_UNDETERMINED : STEP_UNEXPLAINED;
+    diagnosis->candidates[0] = step <= STEP_SOURCE_GONE ? step : STEP_UNKNOWN;
+    diagnosis->request = NO_POSITION;
+    diagnosis->circumstances = 0;
+    diagnosis->remedy = REMEDY_OF_STEP;
+    diagnosis->hazard = HAZARD_NONE;
+    analysis_say_seen(analysis);
+    const char *denial = premises_denial(run, found.refuted);
+    SAY_WHY(analysis, "the steps below suggest no certain cause, because %s", denial);
 }
 
 static struct analysis analyse(const struct traced_run *run, const struct finding *finding)
@@ -138,10 +148,14 @@ static struct analysis analyse(const struct traced_run *run, const struct findin
                                  : chain_subject(run, finding->subject_kind, finding->subject);
     const uint32_t count = run->world->journal->count;
     const uint32_t end = finding->position < count ? finding->position + 1 : count;
+    CHECK(run->transcript_or_null != NULL);
+    CHECK(count > 0);
     struct analysis analysis = {
         .run = run,
         .finding = finding,
         .topic = topic_of(run, finding, record),
+        .is_worker = terms_of(run->world)->engine == TERMS_WORKER,
+        .is_job = engine_descriptor_of_run(run->world)->keeps_state,
         .diagnosis = {.class = (enum finding_class)finding->class,
                       .position = finding->position,
                       .request = NO_POSITION,
@@ -149,9 +163,9 @@ static struct analysis analyse(const struct traced_run *run, const struct findin
                       .record = record,
                       .end = end,
                       .chain = chain_to_reader(run, record, finding->reader_class),
+                      .explains = text_memory(run->texts, count, sizeof(bool)),
                       .chain_of = ""},
         .end = end,
-        .seen = finding_text(run, finding),
         .covered = "",
     };
     struct diagnosis *diagnosis = &analysis.diagnosis;
@@ -159,7 +173,7 @@ static struct analysis analyse(const struct traced_run *run, const struct findin
     for (uint32_t at = 0; end == count && at < count; at++) {
         diagnosis->position = diagnosis->chain.has[at] ? at : diagnosis->position;
     }
-    if (record != 0 && count > 0) {
+    if (record != 0) {
         const bool is_copy = finding->class == FINDING_DUPLICATE && diagnosis->position < count;
         analysis.tracking = tracking_follow(
             run, &diagnosis->chain, finding->reader_class, is_copy ? diagnosis->position + 1 : end);
@@ -170,8 +184,22 @@ static struct analysis analyse(const struct traced_run *run, const struct findin
     diagnosis->unknown_value_count =
         analysis.location.write == 0 ? analysis.tracking.unknown_value_count : 0;
     diagnosis->was_visible = analysis.tracking.was_visible;
-    failure_find_last(&analysis);
+    /* Each of these may use the facts of those before it. */
+    failure_gather(&analysis);
+    stall_gather(&analysis);
+    audit_gather(&analysis);
+    duplicate_gather(&analysis);
+    key_gather(&analysis);
+    readers_gather(&analysis);
+    loss_gather(&analysis);
+    handling_gather(&analysis);
+    job_gather(&analysis);
     causes_decide(&analysis);
+    if (analysis.is_job) {
+        job_add_details(&analysis);
+    }
+    clues_add_details(&analysis);
+    check_premises(&analysis);
     return analysis;
 }
 
@@ -183,12 +211,9 @@ struct diagnosis diagnose_step(const struct traced_run *run, const struct findin
 /* An operator that does harm while it closes does so because of the failure that closed it. */
 static bool follows_failure(const struct traced_run *run, const struct diagnosis *diagnosis)
 {
-    if (diagnosis->failure == NO_POSITION || diagnosis->request == NO_POSITION) {
-        return false;
-    }
-    return duty_at(run, diagnosis->request) == DUTY_CLOSE &&
+    return is_found(diagnosis->request) && duty_at(run, diagnosis->request) == DUTY_CLOSE &&
            trace_entry(run, diagnosis->request)->attempt ==
-               trace_entry(run, diagnosis->failure)->attempt;
+               entry_at(run, diagnosis->failure)->attempt;
 }
 
 /* The oracle explains only some wrong values, and the finding may be about another. */
@@ -202,11 +227,8 @@ static void explain_value(struct analysis *analysis, const struct finding *findi
         reading_explain(run->world, finding->subject, &writer);
     }
     if (writer.size > 0) {
-        analysis_say(analysis,
-                     text_format(run->texts,
-                                 "%s: %s",
-                                 finding_class_heading(FINDING_CORRUPT),
-                                 text_copy(run->texts, byte_writer_view(&writer))));
+        const char *explanation = text_copy(run->texts, byte_writer_view(&writer));
+        SAY(analysis, "%s: %s", finding_class_heading(FINDING_CORRUPT), explanation);
     }
 }
 
@@ -216,8 +238,8 @@ struct diagnosis diagnose(const struct traced_run *run, const struct finding *fi
     struct diagnosis *diagnosis = &analysis.diagnosis;
     explain_value(&analysis, finding);
     const struct blamed_call harm = blame_find(&analysis);
-    widen_chain(&analysis, finding);
-    diagnosis->has_failure = diagnosis->has_failure || follows_failure(run, diagnosis);
+    widen_chain(&analysis);
+    diagnosis->has_failure |= follows_failure(run, diagnosis);
     if (diagnosis->has_failure) {
         diagnosis->chain.has[diagnosis->failure] = true;
     }

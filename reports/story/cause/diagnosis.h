@@ -14,9 +14,18 @@
 
 #define MESSAGE_PARTS_MAX 12u
 
+enum remedy : uint8_t {
+    REMEDY_OF_STEP = 0, /* the run allows no better one */
+#define X(constant, ...) constant,
+#include "reports/story/cause/remedies.def"
+#undef X
+    REMEDY_COUNT,
+};
+
 /* A message may quote what a short report shows anyway. */
 enum message_role {
     MESSAGE_WORDS = 0,
+    MESSAGE_START,   /* its first words */
     MESSAGE_STEP,    /* the entry at the position */
     MESSAGE_CALL,    /* the request that was sent there */
     MESSAGE_FAILURE, /* the failure there; all that follows is about it too */
@@ -50,7 +59,7 @@ struct diagnosis {
     uint32_t
         unknown_value_count; /* stored values that resemble no record, if this one was in no request */
     struct chain chain;      /* of the finding's records, resource or operator */
-    bool *explains_or_null;     /* by position: the steps of that chain that made a request fail */
+    bool *explains;          /* by position: the steps of that chain that made a request fail */
     const char *logged_or_null; /* a warning of the sink while it handled the record */
     struct bytes logged_trace;  /* the stack trace of that, if a worker printed one */
     enum hazard hazard;
@@ -68,7 +77,7 @@ struct diagnosis {
     const char *harm_or_null; /* what that call did */
 };
 
-/* The run must have kept its whole journal. */
+/* The run must have kept its whole journal and its transcript. */
 struct diagnosis diagnose(const struct traced_run *run, const struct finding *finding);
 
 /* The same without the call, and with only the record's own chain: enough for an id, and cheaper. */
@@ -84,5 +93,12 @@ static inline struct premise_subject diagnosis_subject(const struct traced_run *
 /* The response whose error the failing operator had received last, unless it has had a success since;
  * else NO_POSITION. */
 uint32_t diagnosis_failed_call(const struct traced_run *run, uint32_t failure);
+
+/* The first violation of a class that is about a record, or with 0 about anything, at or after a
+ * position; all->count if there is none. */
+uint32_t cause_find_violation(const struct judge_log *all,
+                              enum finding_class class,
+                              record_id record,
+                              uint32_t from);
 
 #endif

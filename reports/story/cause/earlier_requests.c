@@ -1,8 +1,7 @@
 #include "reports/story/cause/earlier_requests.h"
 
-#include "reports/story/journal/entries.h"
 #include "reports/story/journal/message_text.h"
-#include "sim/os/words.h"
+#include "reports/story/journal/search.h"
 
 #define REQUESTS_MAX 4u
 #define LEADING_MAX  2u /* of these, the last ones are shown before all else */
@@ -52,7 +51,7 @@ static void add(struct diagnosis *diagnosis, uint32_t position, bool is_leading)
 {
     if (position != NO_POSITION) {
         diagnosis->chain.has[position] = true;
-        diagnosis->explains_or_null[position] |= is_leading;
+        diagnosis->explains[position] |= is_leading;
     }
 }
 
@@ -60,36 +59,29 @@ static void add(struct diagnosis *diagnosis, uint32_t position, bool is_leading)
 static void
 add_job_events(const struct traced_run *run, struct diagnosis *diagnosis, uint32_t first)
 {
-    const struct journal_entry *start = NULL;
-    for (uint32_t at = diagnosis->failure; at-- > 0;) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (at > first && entry_starts(entry)) {
-            add(diagnosis, at, start == NULL);
-            start = start == NULL ? entry : start;
-        } else if (entry->kind == HOST_CHECKPOINT_COMPLETED
-                       ? start != NULL && entry->checkpoint == start->checkpoint
-                       : at > first && trace_is_engine_fault(entry)) {
-            add(diagnosis, at, false);
+    const uint32_t start = LAST(run, first, diagnosis->failure, ANY_START);
+    for (uint32_t at = first; at < diagnosis->failure; at++) {
+        if (entry_starts(trace_entry(run, at)) || trace_is_engine_fault(trace_entry(run, at))) {
+            add(diagnosis, at, at == start);
         }
+    }
+    FOR_EACH (at, run, 0, start, .kind = HOST_CHECKPOINT_COMPLETED) {
+        diagnosis->chain.has[at] |=
+            trace_entry(run, at)->checkpoint == trace_entry(run, start)->checkpoint;
     }
 }
 
 bool earlier_requests_add(const struct traced_run *run, struct diagnosis *diagnosis)
 {
-    const uint32_t count = run->world->journal->count;
     const uint32_t response = diagnosis->step == STEP_FAILURE
                                   ? diagnosis_failed_call(run, diagnosis->failure)
                                   : NO_POSITION;
     if (response == NO_POSITION || !trace_is_error(run, response)) {
         return false;
     }
-    if (diagnosis->explains_or_null == NULL) {
-        diagnosis->explains_or_null = text_memory(run->texts, (size_t)count + 1, sizeof(bool));
-    }
     add(diagnosis, response, true);
-    const uint32_t issued =
-        trace_find(run, WIRE_ISSUED, trace_entry(run, response)->request, response);
-    if (issued == NO_POSITION || trace_is_injected(run, response)) {
+    const uint32_t issued = entry_sent_at(run, response);
+    if (trace_is_injected(run, response)) {
         return false;
     }
     const struct bytes name = rarest_name(run, issued);
@@ -102,9 +94,7 @@ bool earlier_requests_add(const struct traced_run *run, struct diagnosis *diagno
             may_have_changed(run, at, response)) {
             const bool is_leading = is_row || found < LEADING_MAX;
             add(diagnosis, at, is_leading);
-            add(diagnosis,
-                trace_find(run, WIRE_ANSWERED, trace_entry(run, at)->request, count),
-                is_leading);
+            add(diagnosis, trace_response(run, at, run->world->journal->count), is_leading);
             has_row |= is_row;
             first = at;
             found++;

@@ -36,7 +36,7 @@ static const char *const of_worker[STEP_KIND_COUNT] = {
     [STEP_RESTORED] = "a restarted worker repeated a commit, and both took effect",
     [STEP_ZOMBIE] = "two instances both stored the messages",
     [STEP_EARLY] = "messages were committed, delivered again, and committed a second time",
-    [STEP_HANG] = "the worker stays alive, but no longer stores its messages",
+    [STEP_HANG] = "the worker stays alive, but some messages are never stored",
     [STEP_KEEPS_THROWING] =
         ("the worker keeps repeating a request that cannot succeed, so messages "
          "are never {released}"),

@@ -2,14 +2,10 @@
  * request that only buffers it leaves a name, by which the committable and the commit are found. */
 #include "reports/story/facts/chain.h"
 
-#include "reports/story/journal/entries.h"
 #include "reports/story/journal/message_text.h"
-#include "sim/core/engine/descriptor.h"
+#include "reports/story/journal/search.h"
 #include "sim/core/engine/feed.h"
 #include "sim/core/outputs.h"
-#include "sim/os/words.h"
-
-#include <string.h>
 
 #define OPERATOR_STEPS 8u
 #define UPLOADS_MAX    4u
@@ -251,16 +247,12 @@ static void adopt_upload(struct follower *follower, struct bytes committable)
     const struct traced_run *run = follower->run;
     for (uint32_t i = 0; i < follower->upload_count && !follower->is_carried; i++) {
         const uint32_t issued = follower->uploads[i];
-        const uint32_t request = trace_entry(run, issued)->request;
         const struct bytes target = chain_target_of(trace_message(run, issued));
         if (message_has_name(committable, target)) {
-            const uint32_t response =
-                trace_find(run, WIRE_ANSWERED, request, run->world->journal->count);
             follower->buffer = target;
             follower->is_carried = true;
-            follower->chain.carries[request] = true;
-            follower->chain.has[issued] = true;
-            follower->chain.has[response == NO_POSITION ? issued : response] = true;
+            follower->chain.carries[entry_request(run, issued)] = true;
+            chain_add_request(run, &follower->chain, issued);
         }
     }
 }
@@ -287,12 +279,10 @@ follow_committable(struct follower *follower, const struct journal_entry *entry,
  * the one after its last barrier. */
 static uint32_t checkpoint_of(const struct traced_run *run, uint32_t position)
 {
-    const struct journal_entry *done = trace_entry(run, position);
-    for (uint32_t at = position + 1; at > 0; at--) {
-        const struct journal_entry *entry = trace_entry(run, at - 1);
-        if (entry->kind == HOST_BARRIER_DONE && entry->lane == done->lane &&
-            entry->checkpoint != UINT32_MAX) {
-            return entry->checkpoint + (entry == done ? 0 : 1);
+    FOR_EACH_BACK (at, run, 0, position + 1, .kind = HOST_BARRIER_DONE) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->lane == trace_entry(run, position)->lane && entry->checkpoint != UINT32_MAX) {
+            return entry->checkpoint + (at == position ? 0 : 1);
         }
     }
     return 1;
@@ -417,112 +407,95 @@ struct chain chain_to_reader(const struct traced_run *run, record_id record, uin
     return follower.chain;
 }
 
+void chain_add_entry(struct chain *chain, uint32_t position)
+{
+    if (is_found(position)) {
+        chain->has[position] = true;
+    }
+}
+
+void chain_add_request(const struct traced_run *run, struct chain *chain, uint32_t position)
+{
+    const uint32_t issued = entry_sent_at(run, position);
+    if (issued != NO_POSITION) {
+        chain->has[issued] = true;
+        chain_add_entry(chain, trace_response(run, issued, run->world->journal->count));
+    }
+}
+
 void chain_add_resource(const struct traced_run *run, struct chain *chain, uint32_t resource)
 {
-    const uint32_t count = run->world->journal->count;
-    for (uint32_t at = 0; at < count; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (entry->resource != resource || entry->record != 0) {
-            continue;
+    for (uint32_t at = 0; at < run->world->journal->count; at++) {
+        if (trace_entry(run, at)->resource == resource && trace_entry(run, at)->record == 0) {
+            chain->has[at] = true;
+            chain_add_request(run, chain, at);
         }
-        chain->has[at] = true;
-        const uint32_t issued =
-            entry->request == 0 ? NO_POSITION : trace_find(run, WIRE_ISSUED, entry->request, at);
-        if (issued == NO_POSITION) {
-            continue;
-        }
-        const uint32_t response = trace_response(run, issued, count);
-        chain->has[issued] = true;
-        chain->has[response == NO_POSITION ? issued : response] = true;
     }
 }
 
 /* A task of Flink fails as a whole, so its exception may be about the committer in its chain. Returns
  * the subtask's last step at the time of a failure, or else the entry itself. */
-static const struct journal_entry *origin_of(const struct traced_run *run, uint32_t position)
+static uint32_t origin_of(const struct traced_run *run, uint32_t position)
 {
     const struct journal_entry *failure = trace_entry(run, position);
-    const bool is_exception = entry_is(failure, HOST_HALF_FAILED, SINK_REASON_EXCEPTION) &&
-                              lane_kind_of(failure->lane) == LANE_WRITER;
+    if (!entry_is(failure, HOST_HALF_FAILED, SINK_REASON_EXCEPTION) ||
+        lane_kind_of(failure->lane) != LANE_WRITER) {
+        return position;
+    }
     const lane committer = lane_make(LANE_COMMITTER, lane_index_of(failure->lane));
-    for (uint32_t at = position;
-         is_exception && at > 0 && trace_entry(run, at - 1)->time == failure->time;
-         at--) {
-        const struct journal_entry *entry = trace_entry(run, at - 1);
-        if (IS_ONE_OF(entry->kind, WIRE_ANSWERED, HOST_CALL) &&
-            entry->attempt == failure->attempt &&
+    FOR_EACH_BACK (at, run, 0, position, .kind = WIRE_ANSWERED, .or_kind = HOST_CALL) {
+        const struct journal_entry *entry = trace_entry(run, at);
+        if (entry->attempt == failure->attempt &&
             IS_ONE_OF(entry->lane, failure->lane, committer)) {
-            return entry;
+            return entry->time == failure->time ? at : position;
         }
     }
-    return failure;
+    return position;
 }
 
 void chain_add_operator(const struct traced_run *run, struct chain *chain, uint32_t position)
 {
-    const struct journal_entry *last = origin_of(run, position);
+    const uint32_t origin = origin_of(run, position);
     uint32_t steps = 0;
     chain->has[position] = true;
-    for (uint32_t at = position; at > 0 && steps < OPERATOR_STEPS; at--) {
-        const struct journal_entry *entry = trace_entry(run, at - 1);
-        const uint8_t kind = entry->kind;
-        if (trace_is_same_operator(entry, last) && IS_ONE_OF(kind,
-                                                             WIRE_ISSUED,
-                                                             WIRE_ANSWERED,
-                                                             HOST_INJECTED,
-                                                             HOST_RESTORED,
-                                                             HOST_BARRIER,
-                                                             HOST_COMMIT)) {
-            chain->has[at - 1] = true;
-            steps += kind == WIRE_ANSWERED ? 0 : 1;
+    for (uint32_t at = position; at-- > 0 && steps < OPERATOR_STEPS;) {
+        const uint8_t kind = trace_entry(run, at)->kind;
+        const bool is_step =
+            IS_ONE_OF(kind, WIRE_ISSUED, HOST_INJECTED, HOST_RESTORED, HOST_BARRIER, HOST_COMMIT);
+        if (entry_has_operator_of(run, at, origin) && (is_step || kind == WIRE_ANSWERED)) {
+            chain->has[at] = true;
+            steps += is_step;
         }
     }
 }
 
 void chain_add_zombies(const struct traced_run *run, struct chain *chain)
 {
-    const uint32_t count =
-        run->world->kind_counts[HOST_ZOMBIE] == 0 ? 0 : run->world->journal->count;
-    const struct journal_entry *write = NULL;
-    for (uint32_t at = 0; at < count; at++) {
+    const uint32_t end = run->world->kind_counts[HOST_ZOMBIE] == 0 ? 0 : NO_POSITION;
+    const struct journal_entry *write =
+        trace_entry(run, LAST(run, 0, end, .kind = WIRE_ISSUED, .carriers = chain->carries));
+    FOR_EACH (at, run, 0, end, .kind = WIRE_ISSUED, .test = trace_is_zombie) {
         const struct journal_entry *entry = trace_entry(run, at);
-        write = entry->kind == WIRE_ISSUED && chain->carries[entry->request] ? entry : write;
-    }
-    for (uint32_t at = 0; at < count && write != NULL; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (entry_is(entry, WIRE_ISSUED, write->code) && entry->service == write->service &&
-            trace_is_zombie(run, at)) {
-            const uint32_t response = trace_response(run, at, count);
-            chain->has[at] = true;
-            chain->has[response == NO_POSITION ? at : response] = true;
+        if (entry_is(entry, write->kind, write->code) && entry->service == write->service) {
+            chain_add_request(run, chain, at);
         }
     }
 }
 
 void chain_add_calls(const struct traced_run *run, struct chain *chain)
 {
-    const uint32_t count = run->world->kind_counts[HOST_CALL] == 0 ? 0 : run->world->journal->count;
-    for (uint32_t position = 0; position < count; position++) {
-        const struct journal_entry *step = trace_entry(run, position);
-        if (!chain->has[position] ||
-            !IS_ONE_OF(step->kind, WIRE_ISSUED, HOST_STAGED, HOST_HALF_FAILED)) {
-            continue;
+    const uint32_t end = run->world->kind_counts[HOST_CALL] == 0 ? 0 : NO_POSITION;
+    FOR_EACH (at, run, 0, end, .among = chain->has) {
+        if (IS_ONE_OF(trace_entry(run, at)->kind, WIRE_ISSUED, HOST_STAGED, HOST_HALF_FAILED)) {
+            chain_add_entry(chain, chain_call_before(run, at));
         }
-        const uint32_t call = chain_call_before(run, position);
-        chain->has[call == NO_POSITION ? position : call] = true;
     }
 }
 
 uint32_t chain_call_before(const struct traced_run *run, uint32_t position)
 {
-    const struct journal_entry *origin = origin_of(run, position);
-    for (uint32_t at = position; at > 0; at--) {
-        const struct journal_entry *entry = trace_entry(run, at - 1);
-        if (entry->kind == HOST_CALL && trace_is_same_operator(entry, origin)) {
-            return at - 1;
-        }
-    }
-    return NO_POSITION;
+    const uint32_t call = LAST(run, 0, position, .kind = HOST_CALL, .by = origin_of(run, position));
+    return call == 0 ? NO_POSITION : call;
 }
 
 uint32_t chain_subtask_call_before(const struct traced_run *run, uint32_t position)
@@ -535,21 +508,20 @@ uint32_t chain_subtask_call_before(const struct traced_run *run, uint32_t positi
     return call;
 }
 
-static bool ends_call(const struct journal_entry *call, const struct journal_entry *entry)
+static bool ends_call(const struct traced_run *run, uint32_t at)
 {
-    return entry->kind == HOST_JOB_STARTED ||
-           (trace_is_same_operator(entry, call) && IS_ONE_OF(entry->kind,
-                                                             HOST_OPENED,
-                                                             HOST_ACCEPTED,
-                                                             HOST_SKIPPED,
-                                                             HOST_RECORD_FAILED,
-                                                             HOST_BARRIER_DONE,
-                                                             HOST_COMMIT_RETURNED,
-                                                             HOST_CRASHED,
-                                                             HOST_CLOSED,
-                                                             HOST_HALF_FAILED,
-                                                             HOST_ZOMBIE,
-                                                             HOST_CALL));
+    return IS_ONE_OF(trace_entry(run, at)->kind,
+                     HOST_OPENED,
+                     HOST_ACCEPTED,
+                     HOST_SKIPPED,
+                     HOST_RECORD_FAILED,
+                     HOST_BARRIER_DONE,
+                     HOST_COMMIT_RETURNED,
+                     HOST_CRASHED,
+                     HOST_CLOSED,
+                     HOST_HALF_FAILED,
+                     HOST_ZOMBIE,
+                     HOST_CALL);
 }
 
 /* Whether a frame of the blocked Java threads has the method of a call, such as "Writer.flush(true)". */
@@ -566,19 +538,14 @@ static bool is_on_stack(const struct traced_run *run, uint32_t call)
 uint32_t chain_open_call(const struct traced_run *run, uint32_t end)
 {
     uint32_t first = NO_POSITION;
-    for (uint32_t position = 0; position < end; position++) {
-        const struct journal_entry *call = trace_entry(run, position);
-        if (call->kind != HOST_CALL) {
+    FOR_EACH (call, run, LAST(run, 0, end, .kind = HOST_JOB_STARTED), end, .kind = HOST_CALL) {
+        if (HAS(run, call + 1, end, .by = call, .test = ends_call)) {
             continue;
         }
-        uint32_t at = position + 1;
-        while (at < end && !ends_call(call, trace_entry(run, at))) {
-            at++;
+        if (is_on_stack(run, call)) {
+            return call;
         }
-        if (at == end && is_on_stack(run, position)) {
-            return position;
-        }
-        first = at == end && first == NO_POSITION ? position : first;
+        first = first < call ? first : call;
     }
     return first;
 }

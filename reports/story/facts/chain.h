@@ -22,6 +22,10 @@ struct chain chain_of_record(const struct traced_run *run, record_id record);
 /* The same up to the record's visibility to a class of readers other than 0. */
 struct chain chain_to_reader(const struct traced_run *run, record_id record, uint8_t reader_class);
 
+/* Add an entry, or its request with the response. A position that was not found adds nothing. */
+void chain_add_entry(struct chain *chain, uint32_t position);
+void chain_add_request(const struct traced_run *run, struct chain *chain, uint32_t position);
+
 /* Add what happened to a resource, with the requests that did it. */
 void chain_add_resource(const struct traced_run *run, struct chain *chain, uint32_t resource);
 

@@ -1,12 +1,8 @@
 #include "reports/story/facts/history.h"
 
-#include "reports/story/facts/worker_steps.h"
-#include "reports/story/journal/entries.h"
 #include "reports/story/journal/message_text.h"
-#include "sim/os/words.h"
 
 #include <ctype.h>
-#include <string.h>
 
 /* These bound the time that a run with a large backlog takes. */
 #define WRITES_SEARCHED  1000u
@@ -26,19 +22,13 @@ static bool replaces(const struct traced_run *run, uint32_t at)
            (hidden != NO_POSITION && trace_entry(run, hidden)->resource == entry->resource);
 }
 
-static uint32_t issue_of(const struct traced_run *run, uint32_t position)
-{
-    return trace_find(run, WIRE_ISSUED, trace_entry(run, position)->request, position);
-}
-
 static bool begins_with_read(const char *text)
 {
     char word[16] = "";
     for (size_t i = 0; i + 1 < sizeof word && isalpha((unsigned char)text[i]); i++) {
         word[i] = (char)tolower((unsigned char)text[i]);
     }
-    return word[0] != '\0' &&
-           words_contain("select find get mget hget hmget hgetall exists sismember smembers lrange",
+    return words_contain("select find get mget hget hmget hgetall exists sismember smembers lrange",
                          bytes_of_text(word));
 }
 
@@ -54,24 +44,17 @@ bool history_is_read(const struct traced_run *run, uint32_t issued)
     if (!has_sessions(run, issued) || trace_is_read(run, issued)) {
         return trace_is_read(run, issued);
     }
-    const uint32_t count = run->world->journal->count;
-    for (uint32_t at = issued; at < count && at < issued + ENTRIES_SEARCHED; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (entry->request != trace_entry(run, issued)->request) {
-            continue;
-        }
-        if (begins_with_read(trace_message(run, at)->text) || entry->kind == WIRE_ANSWERED) {
-            return begins_with_read(trace_message(run, at)->text);
-        }
-    }
-    return false;
+    const uint32_t until = issued + ENTRIES_SEARCHED;
+    const uint32_t response =
+        FIRST(run, issued, until, .kind = WIRE_ANSWERED, .request = entry_request(run, issued));
+    return begins_with_read(trace_message(run, issued)->text) ||
+           begins_with_read(trace_message(run, response)->text);
 }
 
 static bool has_name(const struct printed_message *request, const char *name)
 {
-    return name[0] != '\0' &&
-           (message_has_name(bytes_of_text(request->text), bytes_of_text(name)) ||
-            message_has_name(bytes_of_text(request->names), bytes_of_text(name)));
+    return message_has_name(bytes_of_text(request->text), bytes_of_text(name)) ||
+           message_has_name(bytes_of_text(request->names), bytes_of_text(name));
 }
 
 /* A row is called TABLE(KEY), which a request of Firestore writes as TABLE/KEY. */
@@ -79,23 +62,20 @@ static bool names(const struct traced_run *run, uint32_t issued, uint32_t resour
 {
     const char *name = message_short_name(run->texts, world_resource_name(run->world, resource), 1);
     const char *key = strchr(name, '(');
-    return has_name(trace_message(run, issued), name) ||
-           (key != NULL && has_name(trace_message(run, issued),
-                                    text_format(run->texts,
-                                                "%.*s/%.*s",
-                                                (int)(key - name),
-                                                name,
-                                                (int)strcspn(key + 1, ")"),
-                                                key + 1)));
+    char *path = text_format(run->texts, "%.*s", (int)strcspn(name, ")"), name);
+    if (key != NULL) {
+        path[key - name] = '/';
+    }
+    return has_name(trace_message(run, issued), name) || has_name(trace_message(run, issued), path);
 }
 
 uint32_t history_call_of(const struct traced_run *run, uint32_t issued)
 {
     const struct journal_entry *request = trace_entry(run, issued);
-    for (uint32_t at = issued; run->world->kind_counts[HOST_INJECTED] > 0 && at-- > 0;) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (worker_steps_is_held_write(entry) && entry->lane == request->lane &&
-            entry->time + entry->a == request->time) {
+    const uint32_t until = run->world->kind_counts[HOST_INJECTED] > 0 ? issued : 0;
+    FOR_EACH_BACK (at, run, 0, until, .test = history_holds_write) {
+        const struct journal_entry *hold = trace_entry(run, at);
+        if (hold->lane == request->lane && hold->time + hold->a == request->time) {
             return at;
         }
     }
@@ -106,24 +86,19 @@ uint32_t history_call_of(const struct traced_run *run, uint32_t issued)
 
 uint32_t history_delivery_before(const struct traced_run *run, record_id record, uint32_t position)
 {
-    for (uint32_t at = position; at-- > 0;) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (entry_delivers(entry, record) && entry_has_operator_of(run, at, position)) {
-            return at;
-        }
-    }
-    return 0;
+    return LAST(run, 0, position, .kind = HOST_RECORD, .record = record, .by = position);
 }
 
-bool history_is_redelivery(const struct traced_run *run, uint32_t position)
+uint32_t history_redelivery(const struct traced_run *run, record_id record, uint32_t end)
 {
-    const struct journal_entry *delivery = trace_entry(run, position);
-    for (uint32_t at = 0; delivery->kind == HOST_RECORD && at < position; at++) {
-        if (entry_delivers(trace_entry(run, at), delivery->record)) {
-            return true;
-        }
+    bool *was_delivered = record_flags(run);
+    uint32_t found = 0;
+    FOR_EACH (at, run, 0, end, .kind = HOST_RECORD, .or_kind = HOST_ZOMBIE_RECORD) {
+        const record_id delivered = trace_entry(run, at)->record;
+        found = was_delivered[delivered] ? at : found;
+        was_delivered[delivered] = IS_ONE_OF(record, 0, delivered);
     }
-    return false;
+    return found;
 }
 
 uint32_t history_released_redelivery(const struct traced_run *run, uint32_t end)
@@ -145,55 +120,39 @@ uint32_t history_released_redelivery(const struct traced_run *run, uint32_t end)
     return 0;
 }
 
+bool history_holds_write(const struct traced_run *run, uint32_t at)
+{
+    return entry_is(trace_entry(run, at), HOST_INJECTED, FAULT_LATENCY) &&
+           entry_request(run, at) == 0;
+}
+
 static bool begins_write(const struct traced_run *run, uint32_t at)
 {
-    return worker_steps_is_held_write(trace_entry(run, at)) ||
+    return history_holds_write(run, at) ||
            (entry_sends_write(run, at) && !history_is_read(run, at));
 }
 
 uint32_t history_abandoned_write(const struct traced_run *run, record_id record, uint32_t released)
 {
     const uint32_t last = history_delivery_before(run, record, released);
-    bool *is_stored = text_memory(
-        run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof(bool));
-    uint32_t held = 0;
-    for (uint32_t at = 0; at < released; at++) {
+    bool *is_stored = record_flags(run);
+    for (uint32_t at = 0; at < last; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
         is_stored[stores(entry) ? entry->record : 0] = true;
         /* A worker that releases first has begun the write of an earlier message, and not of this one. */
-        if (entry->kind == HOST_ACKNOWLEDGED && at < last && !is_stored[entry->record]) {
+        if (entry->kind == HOST_ACKNOWLEDGED && !is_stored[entry->record]) {
             return 0;
         }
-        if (begins_write(run, at)) {
-            held = at < last && worker_steps_is_held_write(entry) ? at : 0;
-        }
     }
-    return held != 0 && trace_entry(run, held)->attempt != trace_entry(run, last)->attempt &&
-                   history_delivery_before(run, record, held) != 0
-               ? held
-               : 0;
+    const uint32_t begun = LAST(run, 0, released, .test = begins_write);
+    const bool is_abandoned = begun < last && history_holds_write(run, begun) &&
+                              trace_entry(run, begun)->attempt != trace_entry(run, last)->attempt;
+    return is_abandoned && history_delivery_before(run, record, begun) != 0 ? begun : 0;
 }
 
-/* Whether a process that got a message twice before it wrote it was still at work on the first delivery. It was not
- * if that had written the message, or if a request for it has failed, since the next one may then be a retry. */
-static bool are_at_once(const struct traced_run *run,
-                        const struct chain *chain,
-                        struct history_deliveries both,
-                        uint32_t end)
+static bool sends_change(const struct traced_run *run, uint32_t at)
 {
-    if (trace_entry(run, both.first)->time == trace_entry(run, both.second)->time) {
-        return true;
-    }
-    for (uint32_t at = both.first; at < end; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        const bool has_failed = entry_fails_request(run, at);
-        const bool has_written =
-            at < both.second && entry->kind == WIRE_ISSUED && !history_is_read(run, at);
-        if (chain->carries[entry->request] && (has_failed || has_written)) {
-            return false;
-        }
-    }
-    return true;
+    return trace_entry(run, at)->kind == WIRE_ISSUED && !history_is_read(run, at);
 }
 
 struct history_deliveries history_deliveries_of(const struct traced_run *run,
@@ -209,10 +168,35 @@ struct history_deliveries history_deliveries_of(const struct traced_run *run,
     if (one != other) {
         return (struct history_deliveries){one < other ? one : other, one < other ? other : one};
     }
-    const struct history_deliveries both = {history_delivery_before(run, chain->record, one), one};
-    return both.first != 0 && are_at_once(run, chain, both, second)
-               ? both
+    /* One process got the message twice before both requests. It was no longer at work on the first delivery if
+     * that had written the message, or if a request for it has failed, since the next one may then be a retry. */
+    const uint32_t earlier = history_delivery_before(run, chain->record, one);
+    const bool is_finished =
+        HAS(run, earlier, one, .carriers = chain->carries, .test = sends_change) ||
+        HAS(run, earlier, second, .carriers = chain->carries, .test = entry_fails_request);
+    const bool is_same_moment = trace_entry(run, earlier)->time == trace_entry(run, one)->time;
+    return earlier != 0 && (is_same_moment || !is_finished)
+               ? (struct history_deliveries){earlier, one}
                : (struct history_deliveries){0};
+}
+
+void history_add_release(const struct traced_run *run, struct chain *chain)
+{
+    const uint32_t released = trace_release_of(run, chain->record);
+    if (released == NO_POSITION) {
+        return;
+    }
+    const uint32_t delivered = history_delivery_before(run, chain->record, released);
+    FOR_EACH (at, run, delivered, released, .by = released, .test = history_holds_write) {
+        chain->has[at] = true;
+    }
+    FOR_EACH_BACK (at, run, delivered, released, .by = released, .test = trace_is_release) {
+        if (trace_entry(run, at)->kind == WIRE_ISSUED &&
+            trace_response(run, at, released) == NO_POSITION) {
+            chain->has[at] = true;
+            return;
+        }
+    }
 }
 
 /* --- what a message has left itself ------------------------------------------------------------ */
@@ -243,14 +227,10 @@ find_idle_response(const struct traced_run *run, const struct chain *chain, uint
         if (stores(entry) && is_of_message(chain, entry)) {
             return 0;
         }
-        if (entry->kind != WIRE_ANSWERED || !chain->carries[entry->request] ||
-            trace_is_release(run, at)) {
-            continue;
-        }
-        if (trace_find(run, WORLD_REMOVED, entry->request, at) == NO_POSITION) {
-            const bool has_stored =
-                trace_find(run, WORLD_CREATED, entry->request, at) != NO_POSITION ||
-                trace_find(run, WORLD_REPLACED, entry->request, at) != NO_POSITION;
+        const bool is_for_message = entry->kind == WIRE_ANSWERED &&
+                                    chain->carries[entry->request] && !trace_is_release(run, at);
+        if (is_for_message && trace_find(run, WORLD_REMOVED, entry->request, at) == NO_POSITION) {
+            const bool has_stored = HAS(run, 0, at, ANY_STORE, .request = entry->request);
             return !has_stored && may_follow_from_own_write(run, at) ? at : 0;
         }
     }
@@ -261,7 +241,7 @@ struct history_own_write
 history_own_write(const struct traced_run *run, const struct chain *chain, uint32_t end)
 {
     const uint32_t met = find_idle_response(run, chain, end);
-    const uint32_t issued = met == 0 ? NO_POSITION : issue_of(run, met);
+    const uint32_t issued = met == 0 ? NO_POSITION : entry_sent_at(run, met);
     struct history_own_write found = {0, met};
     bool is_named = false;
     for (uint32_t at = 0; issued != NO_POSITION && at < met; at++) {
@@ -287,24 +267,24 @@ struct history_own_write
 history_blocking_write(const struct traced_run *run, const struct chain *chain, uint32_t end)
 {
     struct history_own_write found = {0};
-    for (uint32_t at = 0; at < end; at++) {
+    FOR_EACH (at, run, 0, end, ANY_STORE) {
+        const struct journal_entry *effect = trace_entry(run, at);
+        found.left = stores(effect) && is_of_message(chain, effect) ? at : found.left;
+    }
+    const struct journal_entry *left = trace_entry(run, found.left);
+    for (uint32_t at = found.left + 1; found.left != 0 && at < end; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
-        const struct journal_entry *left = trace_entry(run, found.left);
-        if (stores(entry) && is_of_message(chain, entry)) {
-            found = (struct history_own_write){at, 0};
-        } else if (found.left == 0) {
+        if (entry->resource == left->resource && (stores(entry) || entry_removes(entry))) {
+            return (struct history_own_write){0};
+        }
+        if (entry->kind != WIRE_ISSUED || entry->service != left->service) {
             continue;
-        } else if (entry->resource == left->resource && (stores(entry) || entry_removes(entry))) {
-            found = (struct history_own_write){0};
-        } else if (entry->kind == WIRE_ISSUED && entry->service == left->service) {
-            const uint32_t response = trace_find(run, WIRE_ANSWERED, entry->request, end);
-            const bool has_read = response != NO_POSITION && !trace_is_error(run, response) &&
-                                  history_is_read(run, at);
-            const bool is_first_read = found.met == 0 && has_read &&
-                                       history_delivery_before(run, chain->record, at) > found.left;
-            found.met = is_first_read                                                 ? response
-                        : chain->carries[entry->request] && !history_is_read(run, at) ? 0
-                                                                                      : found.met;
+        }
+        const uint32_t response = trace_response(run, at, end);
+        if (!history_is_read(run, at)) {
+            found.met = chain->carries[entry->request] ? 0 : found.met;
+        } else if (found.met == 0 && response != NO_POSITION && !trace_is_error(run, response)) {
+            found.met = history_delivery_before(run, chain->record, at) > found.left ? response : 0;
         }
     }
     return found.met != 0 ? found : (struct history_own_write){0};
@@ -318,36 +298,31 @@ history_blocking_write(const struct traced_run *run, const struct chain *chain, 
 static uint32_t find_read(const struct traced_run *run, uint32_t effect, const uint32_t *users)
 {
     const struct journal_entry *write = trace_entry(run, effect);
-    const uint32_t sent = issue_of(run, effect);
+    const uint32_t sent = entry_sent_at(run, effect);
     if (sent == NO_POSITION) {
         return 0;
     }
     const uint32_t call = history_call_of(run, sent);
+    const uint32_t from = call > ENTRIES_SEARCHED ? call - ENTRIES_SEARCHED : 0;
+    const uint32_t batch = LAST(run, from, call, .kind = HOST_RECORD, .by = sent);
+    const uint64_t codes = CODE(PORT_OK) | CODE(PORT_NOT_FOUND);
     uint64_t session =
         has_sessions(run, sent) ? transcript_at(run->transcript_or_null, sent)->call : 0;
     uint32_t of_batch = 0;
-    bool is_in_batch = true;
-    for (uint32_t at = call; at-- > 0 && call - at < ENTRIES_SEARCHED;) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        is_in_batch &=
-            entry->kind != HOST_RECORD || !trace_is_same_operator(entry, trace_entry(run, sent));
-        const uint32_t issued = entry->kind == WIRE_ANSWERED &&
-                                        entry_has_operator_of(run, at, sent) &&
-                                        IS_ONE_OF(entry->code, PORT_OK, PORT_NOT_FOUND)
-                                    ? issue_of(run, at)
-                                    : NO_POSITION;
+    FOR_EACH_BACK (at, run, from, call, .kind = WIRE_ANSWERED, .codes = codes, .by = sent) {
+        const uint32_t issued = entry_sent_at(run, at);
         if (issued == NO_POSITION || trace_entry(run, issued)->service != write->service ||
             !history_is_read(run, issued)) {
             continue;
         }
+        const bool names_row = names(run, issued, write->resource);
         /* One read may also serve all writes of a batch. */
-        of_batch =
-            of_batch == 0 && is_in_batch && names(run, issued, write->resource) ? at : of_batch;
+        of_batch = of_batch == 0 && at > batch && names_row ? at : of_batch;
         const bool is_free = users[at] == 0 || users[at] == write->request;
         const bool is_of_session =
             session != 0 && transcript_at(run->transcript_or_null, issued)->call == session;
         const bool may_hide_row = is_of_session && trace_message(run, issued)->record_count == 0;
-        if (is_free && (may_hide_row || names(run, issued, write->resource))) {
+        if (is_free && (may_hide_row || names_row)) {
             return at;
         }
         session = is_of_session && !is_free ? 0 : session;

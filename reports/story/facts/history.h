@@ -8,14 +8,22 @@
 #define REPORTS_STORY_FACTS_HISTORY_H
 
 #include "reports/story/facts/chain.h"
+#include "reports/story/journal/search.h"
 
 /* Numbers are positions in the journal, and 0 means none: the first entry is the start of the run. */
 
 /* The last delivery of a record to the process of an entry, before that entry. */
 uint32_t history_delivery_before(const struct traced_run *run, record_id record, uint32_t position);
 
-/* Whether an entry is a delivery of a record that had one before. */
-bool history_is_redelivery(const struct traced_run *run, uint32_t position);
+/* The last delivery before `end` of a record that had one before. With record 0, any counts. */
+uint32_t history_redelivery(const struct traced_run *run, record_id record, uint32_t end);
+
+/* Whether an entry is a fault that holds up a worker's write before it is sent. */
+bool history_holds_write(const struct traced_run *run, uint32_t at);
+
+/* Add the steps that do not name the record of a chain: the request that released it, such as an OffsetCommit, and
+ * the writes that were held up since its delivery. */
+void history_add_release(const struct traced_run *run, struct chain *chain);
 
 /* The first delivery of a record that an earlier attempt had released; 0 if there is none before `end`. */
 uint32_t history_released_redelivery(const struct traced_run *run, uint32_t end);

@@ -1,40 +1,26 @@
 #include "reports/story/facts/key_history.h"
 
-#include "reports/story/journal/entries.h"
 #include "reports/story/journal/phrase.h"
-#include "sim/core/engine/descriptor.h"
-#include "sim/os/words.h"
+#include "reports/story/journal/search.h"
 
 #include <inttypes.h>
 
 #define EFFECTS_SHOWN 8u
 #define VALUE_SHOWN   100
 
-static const struct sink_record *record_at(const struct traced_run *run, record_id record)
-{
-    return &run->transcript_or_null->log->records[record - 1].record;
-}
-
 static bool is_deletion(const struct traced_run *run, record_id record)
 {
-    const uint8_t change = record_at(run, record)->change;
+    const uint8_t change = record_at(run, record)->record.change;
     return change == SINK_DELETE || change == SINK_UPDATE_BEFORE;
-}
-
-static uint32_t issue_of(const struct traced_run *run, uint32_t effect)
-{
-    const uint32_t request = trace_entry(run, effect)->request;
-    return request == 0 ? NO_POSITION : trace_find(run, WIRE_ISSUED, request, effect);
 }
 
 uint32_t key_history_named(const struct traced_run *run, record_id record, uint32_t issued)
 {
-    const struct printed_message *message =
-        &transcript_at(run->transcript_or_null, issued)->message;
+    const struct printed_message *message = trace_message(run, issued);
     uint32_t count = 0;
     for (uint32_t i = 0; i < message->record_count; i++) {
-        const struct bytes key = record_at(run, message->records[i])->key;
-        count += bytes_equal(key, record_at(run, record)->key) ? 1 : 0;
+        const struct bytes key = record_at(run, message->records[i])->record.key;
+        count += bytes_equal(key, record_at(run, record)->record.key) ? 1 : 0;
     }
     return count;
 }
@@ -43,17 +29,16 @@ uint32_t key_history_named(const struct traced_run *run, record_id record, uint3
 static bool deletes_absent_key(const struct traced_run *run, record_id record, uint32_t removal)
 {
     const struct bytes name = world_resource_name(run->world, trace_entry(run, removal)->resource);
-    return words_find(name, record_at(run, record)->key, 0) < name.size &&
-           key_history_named(run, record, issue_of(run, removal)) > 0;
+    return words_find(name, record_at(run, record)->record.key, 0) < name.size &&
+           key_history_named(run, record, entry_sent_at(run, removal)) > 0;
 }
 
 /* The deletion behind a removal: the only one that its request names, or else the last that was read
  * before the request was sent. One that only precedes an update counts if there is no other. */
 static record_id deletion_of(const struct traced_run *run, const bool *is_of_key, uint32_t removal)
 {
-    const uint32_t issued = issue_of(run, removal);
-    const struct printed_message *message =
-        &transcript_at(run->transcript_or_null, issued)->message;
+    const uint32_t issued = entry_sent_at(run, removal);
+    const struct printed_message *message = trace_message(run, issued);
     record_id named = 0;
     uint32_t named_count = 0;
     for (uint32_t i = 0; i < message->record_count; i++) {
@@ -66,16 +51,13 @@ static record_id deletion_of(const struct traced_run *run, const bool *is_of_key
         return named;
     }
     record_id retraction = 0;
-    for (uint32_t at = issued == NO_POSITION ? 0 : issued; at > 0; at--) {
-        const struct journal_entry *entry = trace_entry(run, at - 1);
-        if (entry->kind != HOST_RECORD || !is_of_key[entry->record]) {
-            continue;
-        }
-        if (record_at(run, entry->record)->change == SINK_DELETE) {
-            return entry->record;
+    FOR_EACH_BACK (at, run, 0, issued == NO_POSITION ? 0 : issued, .kind = HOST_RECORD) {
+        const record_id read = trace_entry(run, at)->record;
+        if (is_of_key[read] && record_at(run, read)->record.change == SINK_DELETE) {
+            return read;
         }
         retraction =
-            retraction == 0 && is_deletion(run, entry->record) ? entry->record : retraction;
+            retraction == 0 && is_of_key[read] && is_deletion(run, read) ? read : retraction;
     }
     return retraction;
 }
@@ -85,12 +67,10 @@ static bool is_part_of_update(const struct traced_run *run,
                               const struct key_effect *removal,
                               const struct journal_entry *creation)
 {
-    if (!removal->is_removal || creation->request == 0 ||
-        trace_entry(run, removal->position)->request != creation->request) {
-        return false;
-    }
-    const uint32_t issued = trace_find(run, WIRE_ISSUED, creation->request, removal->position);
-    return transcript_at(run->transcript_or_null, issued)->message.record_count == 0;
+    const bool is_one_request =
+        creation->request != 0 && entry_request(run, removal->position) == creation->request;
+    return removal->is_removal && is_one_request &&
+           trace_message(run, entry_sent_at(run, removal->position))->record_count == 0;
 }
 
 static bool
@@ -104,13 +84,14 @@ stores_key(const struct traced_run *run, const bool *is_of_key, const struct jou
 struct key_history key_history_of(const struct traced_run *run, record_id record, uint32_t end)
 {
     const uint32_t count = run->transcript_or_null->log->record_count;
-    bool *is_of_key = text_memory(run->texts, (size_t)count + 1, sizeof(bool));
+    bool *is_of_key = record_flags(run);
     bool *holds_key = text_memory(run->texts, (size_t)world_resource_count(run->world) + 1, 1);
     record_id *records = text_memory(run->texts, (size_t)count + 1, sizeof *records);
     struct key_effect *effects = text_memory(run->texts, (size_t)end + 1, sizeof *effects);
     struct key_history history = {.effects = effects, .records = records};
     for (record_id other = 1; other <= count; other++) {
-        is_of_key[other] = bytes_equal(record_at(run, other)->key, record_at(run, record)->key);
+        is_of_key[other] =
+            bytes_equal(record_at(run, other)->record.key, record_at(run, record)->record.key);
         records[history.record_count] = other;
         history.record_count += is_of_key[other] ? 1 : 0;
     }
@@ -139,13 +120,13 @@ struct key_history key_history_of(const struct traced_run *run, record_id record
 const char *key_history_kind(const struct traced_run *run, record_id record)
 {
     static const char *const kinds[] = {"+I", "-U", "+U", "-D"};
-    const uint8_t change = record_at(run, record)->change;
+    const uint8_t change = record_at(run, record)->record.change;
     return change < ARRAY_COUNT(kinds) ? kinds[change] : "";
 }
 
 static const char *change_text(const struct traced_run *run, record_id record)
 {
-    struct bytes value = record_at(run, record)->value;
+    struct bytes value = record_at(run, record)->record.value;
     const bool is_cut = value.size > VALUE_SHOWN;
     value.size = is_cut ? VALUE_SHOWN : value.size;
     while (is_cut && value.size > 0 && (value.data[value.size] & 0xc0) == 0x80) {
@@ -165,12 +146,11 @@ static const char *change_text(const struct traced_run *run, record_id record)
 static const char *effect_text(const struct traced_run *run, const struct key_effect *effect)
 {
     const struct journal_entry *entry = trace_entry(run, effect->position);
-    const uint32_t issued = issue_of(run, effect->position);
+    const uint32_t issued = entry_sent_at(run, effect->position);
     /* A worker may write one message to several tables. */
-    const char *place =
-        !engine_descriptor_of_run(run->world)->fetches_input
-            ? ""
-            : text_format(run->texts, " in %s", trace_resource(run, entry->resource));
+    const char *place = engine_descriptor_of_run(run->world)->fetches_input
+                            ? phrase(run, " in %s", trace_resource(run, entry->resource))
+                            : "";
     return text_format(run->texts,
                        "%" PRIu64 ".%03" PRIu64 " s  %s%s%s\n",
                        entry->time / NANOS_PER_S,

@@ -1,32 +1,26 @@
 #include "reports/story/facts/preconditions.h"
 
 #include "reports/story/facts/key_history.h"
-#include "sim/core/link/failure.h"
+#include "reports/story/journal/search.h"
 
+/* Whether two changes of the record's key were read without an effect on that key between them. */
 static bool has_close_changes(const struct traced_run *run, record_id record)
 {
-    if (record == 0 || run->transcript_or_null == NULL ||
-        record > run->transcript_or_null->log->record_count) {
-        return false;
-    }
-    const uint32_t count = run->world->journal->count;
-    const struct key_history history = key_history_of(run, record, count);
-    const struct source_record *records = run->transcript_or_null->log->records;
+    const struct key_history history = key_history_of(run, record, run->world->journal->count);
     uint32_t next = 0; /* of its effects */
     record_id held = 0;
-    for (uint32_t at = 0; at < count; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (next < history.count && history.effects[next].position == at) {
+    FOR_EACH (at, run, 0, NO_POSITION, .kind = HOST_RECORD) {
+        for (; next < history.count && history.effects[next].position < at; next++) {
             held = 0;
-            next++;
-        } else if (entry->kind == HOST_RECORD &&
-                   records[entry->record - 1].record.change != SINK_UPDATE_BEFORE &&
-                   bytes_equal(records[entry->record - 1].record.key,
-                               records[record - 1].record.key)) {
-            if (held != 0 && held != entry->record) {
+        }
+        const record_id read = trace_entry(run, at)->record;
+        const struct sink_record *change = &record_at(run, read)->record;
+        if (change->change != SINK_UPDATE_BEFORE &&
+            bytes_equal(change->key, record_at(run, record)->record.key)) {
+            if (!IS_ONE_OF(held, 0, read)) {
                 return true;
             }
-            held = entry->record;
+            held = read;
         }
     }
     return false;
@@ -35,30 +29,22 @@ static bool has_close_changes(const struct traced_run *run, record_id record)
 const char *preconditions_met(const struct traced_run *run, record_id record)
 {
     const struct world *world = run->world;
-    bool has_failed = false;
+    const uint32_t end = world->journal->count;
+    const bool has_rebalanced = world->kind_counts[HOST_EXPELLED] > 0 ||
+                                HAS(run, 0, end, EVENT(HOST_CALL, HOST_CALL_REVOKE));
+    bool has_failed = HAS(run, 0, end, .test = entry_fails_request);
     bool has_restarted = false;
-    bool has_rescaled = false;
-    bool has_rebalanced = world->kind_counts[HOST_EXPELLED] > 0;
-    uint64_t subtasks = 0;
-    for (uint32_t at = 0; at < world->journal->count; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        has_failed |= entry->kind == WIRE_CANCELLED || trace_is_error(run, at) ||
-                      failure_met(world, entry) != NULL;
-        has_restarted |= (entry->kind == HOST_JOB_STARTED || entry->kind == HOST_REGION_STARTED) &&
-                         entry->attempt > 1;
-        has_rebalanced |= entry->kind == HOST_CALL && entry->code == HOST_CALL_REVOKE;
-        if (entry->kind == HOST_JOB_STARTED) {
-            has_rescaled |= subtasks != 0 && entry->a != subtasks;
-            subtasks = entry->a;
-        }
+    for (uint32_t at = 0; at < end; at++) {
+        has_failed |= failure_met(world, trace_entry(run, at)) != NULL;
+        has_restarted |= entry_starts(trace_entry(run, at)) && trace_entry(run, at)->attempt > 1;
     }
     return text_format(run->texts,
                        "%s%s%s%s%s%s%s\n",
                        has_failed ? AFTER_FAILURE : "",
                        has_restarted ? AFTER_RESTART : "",
-                       has_rescaled ? AFTER_RESCALE : "",
+                       HAS(run, 0, end, .test = entry_rescales) ? AFTER_RESCALE : "",
                        world->kind_counts[HOST_ZOMBIE] > 0 ? AFTER_ZOMBIE : "",
                        has_rebalanced ? AFTER_REBALANCE : "",
                        world->kind_counts[HOST_INPUT_ENDED] > 0 ? AFTER_END_OF_INPUT : "",
-                       has_close_changes(run, record) ? AFTER_CLOSE_CHANGES : "");
+                       record != 0 && has_close_changes(run, record) ? AFTER_CLOSE_CHANGES : "");
 }

@@ -1,36 +1,44 @@
 #include "reports/story/facts/premise.h"
 
-#include "reports/story/facts/chain.h"
-#include "reports/story/facts/events.h"
-#include "reports/story/journal/entries.h"
+#include "reports/story/facts/history.h"
 #include "reports/story/journal/phrase.h"
-#include "sim/core/engine/flink_job.h"
+#include "sim/core/engine/group.h"
 
-_Static_assert(PREMISE_COUNT <= 64, "a set has a bit for each premise");
+static_assert(PREMISE_COUNT <= 64, "a set has a bit for each premise");
 
-enum answer {
-    ANSWER_NONE = 0,
-    ANSWER_YES,
-    ANSWER_NO,
+/* What a premise speaks of. If the subject lacks that, it is neither confirmed nor refuted. */
+enum scope : uint8_t {
+    OF_RUN = 0,
+    OF_RECORD = 1 << 0,
+    OF_REQUEST = 1 << 1,
+    OF_DELIVERY = 1 << 2,
+    OF_RELEASE = 1 << 3,
+    OF_WORKER = 1 << 4,  /* A whole job releases nothing by itself. */
+    OF_DETAILS = 1 << 5, /* The transcript has the fields of all requests. */
+    OF_CONTENT = 1 << 6, /* The same, and they tell the record from all others. */
+    NEVER_REFUTED = 1 << 7,
 };
 
-static enum answer answer_of(bool holds)
-{
-    return holds ? ANSWER_YES : ANSWER_NO;
-}
+static const struct {
+    const char *name;
+    const char *denial;
+    unsigned scope;
+} types[PREMISE_COUNT] = {
+#define X(constant, name, denial, scope, holds) {(name), (denial), (scope)},
+#include "reports/story/facts/premises.def"
+#undef X
+};
 
 struct premise_delivery premise_delivery_of(const struct premise_subject *subject)
 {
-    const uint32_t release = trace_release_of(subject->run, subject->record);
+    const struct traced_run *run = subject->run;
+    const uint32_t release = trace_release_of(run, subject->record);
     struct premise_delivery delivery = {.first = NO_POSITION, .end = subject->end};
     for (uint32_t at = 0; at < delivery.end; at++) {
-        if (!entry_delivers(trace_entry(subject->run, at), subject->record)) {
-            continue;
-        }
-        if (at > release) {
+        if (entry_delivers(trace_entry(run, at), subject->record) && at > release) {
             delivery.end = at;
-        } else {
-            delivery.earlier += delivery.first != NO_POSITION ? 1 : 0;
+        } else if (entry_delivers(trace_entry(run, at), subject->record)) {
+            delivery.is_repeated = delivery.first != NO_POSITION;
             delivery.first = at;
         }
     }
@@ -38,333 +46,213 @@ struct premise_delivery premise_delivery_of(const struct premise_subject *subjec
     return delivery;
 }
 
-static bool is_write_of(const struct traced_run *run, uint32_t at, uint32_t sender)
+/* --- tests of one entry ------------------------------------------------------------------------ */
+
+static bool restarts(const struct traced_run *run, uint32_t at)
 {
-    return entry_sends_write(run, at) &&
-           (sender == NO_POSITION || entry_has_operator_of(run, at, sender));
+    const struct journal_entry *entry = trace_entry(run, at);
+    return (entry_starts(entry) && entry->attempt > 1) ||
+           entry_is(entry, HOST_FLINK_JOB, FLINK_JOB_TASKS_RESTART);
 }
 
-/* Those with the record. The sender is that of an entry, or with NO_POSITION anyone. */
+static bool makes_due(const struct traced_run *run, uint32_t at)
+{
+    const uint8_t kind = trace_entry(run, at)->kind;
+    return IS_ONE_OF(kind, HOST_BARRIER, HOST_INPUT_ENDED, HOST_OFFSET_COMMIT, HOST_JOB_FINISHED) ||
+           entry_is(trace_entry(run, at), HOST_FLINK_JOB, FLINK_JOB_CHECKPOINT_BEGINS);
+}
+
+static bool completes_checkpoint(const struct traced_run *run, uint32_t at)
+{
+    return trace_entry(run, at)->kind == HOST_CHECKPOINT_COMPLETED ||
+           entry_is(trace_entry(run, at), HOST_FLINK_JOB, FLINK_JOB_CHECKPOINT_COMPLETES);
+}
+
+static bool is_unpublished(const struct traced_run *run, uint32_t at)
+{
+    const record_id record = trace_entry(run, at)->record;
+    return record != 0 && engine_descriptor_of_run(run->world)->fetches_input &&
+           !HAS(run, 0, at, .kind = HOST_RECORD, .record = record);
+}
+
+static bool is_effect(const struct traced_run *run, uint32_t at)
+{
+    return lane_kind_of(trace_entry(run, at)->lane) == LANE_SERVICE &&
+           !IS_ONE_OF(trace_entry(run, at)->kind, WORLD_REFUSED, HOST_INJECTED);
+}
+
+static bool throws(const struct traced_run *run, uint32_t at)
+{
+    const struct journal_entry *entry = trace_entry(run, at);
+    return entry->kind == HOST_CALL ? entry->code >= HOST_CALL_PUT_THREW
+                                    : entry->kind == HOST_HALF_FAILED ||
+                                          entry_is(entry, HOST_FLINK_JOB, FLINK_JOB_TASK_FAILS);
+}
+
+static bool is_error(const struct traced_run *run, uint32_t at)
+{
+    return entry_fails_request(run, at) || throws(run, at);
+}
+
+/* --- tests of a subject ------------------------------------------------------------------------ */
+
+/* Those with the record, by the operator of an entry, or with 0 by anyone. */
 static uint32_t
 count_writes(const struct premise_subject *subject, uint32_t from, uint32_t end, uint32_t sender)
 {
     uint32_t count = 0;
-    for (uint32_t at = from; at < end; at++) {
-        count += is_write_of(subject->run, at, sender) &&
-                         chain_is_sent_at(subject->run, at, subject->record)
-                     ? 1
-                     : 0;
+    FOR_EACH (at, subject->run, from, end, .by = sender, .test = entry_sends_write) {
+        count += chain_is_sent_at(subject->run, at, subject->record);
     }
     return count;
-}
-
-static bool *flags_by_record(const struct traced_run *run)
-{
-    return text_memory(
-        run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof(bool));
-}
-
-static bool is_redelivered(const struct premise_subject *subject)
-{
-    bool *was_delivered = flags_by_record(subject->run);
-    for (uint32_t at = 0; at < subject->end; at++) {
-        const struct journal_entry *entry = trace_entry(subject->run, at);
-        if (!IS_ONE_OF(entry->kind, HOST_RECORD, HOST_ZOMBIE_RECORD) ||
-            (subject->record != 0 && entry->record != subject->record)) {
-            continue;
-        }
-        if (was_delivered[entry->record]) {
-            return true;
-        }
-        was_delivered[entry->record] = true;
-    }
-    return false;
 }
 
 static bool is_overtaken(const struct premise_subject *subject)
 {
     const struct traced_run *run = subject->run;
-    bool *is_later = flags_by_record(run);
-    bool was_read = false;
-    for (uint32_t at = 0; at < run->world->journal->count; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (entry->kind == HOST_RECORD) {
-            was_read |= entry->record == subject->record;
-            is_later[entry->record] = was_read && entry->record != subject->record;
-        }
-        const struct printed_message *request = trace_message(run, at);
-        for (uint32_t i = 0; entry->kind == WIRE_ISSUED && i < request->record_count; i++) {
-            if (is_later[request->records[i]]) {
-                return true;
-            }
+    const uint32_t read =
+        FIRST(run, 0, NO_POSITION, .kind = HOST_RECORD, .record = subject->record);
+    bool *is_later = record_flags(run);
+    bool is = false;
+    FOR_EACH (at, run, read, NO_POSITION, .kind = HOST_RECORD, .or_kind = WIRE_ISSUED) {
+        const record_id record = trace_entry(run, at)->record;
+        is_later[record] = !IS_ONE_OF(record, 0, subject->record);
+        for (uint32_t i = 0; i < trace_message(run, at)->record_count; i++) {
+            is |= is_later[trace_message(run, at)->records[i]];
         }
     }
-    return false;
+    return is;
 }
 
+/* Only a sink's job reports that all input is committed, and an operator may still be closing then. */
 static bool is_unfinished(const struct premise_subject *subject)
 {
-    const enum terms_engine engine = terms_of(subject->run->world)->engine;
-    int64_t closing = 0;
-    bool has_finished = false;
-    for (uint32_t at = 0; at < subject->end; at++) {
-        const uint8_t kind = trace_entry(subject->run, at)->kind;
-        closing += kind == HOST_CLOSE ? 1 : kind == HOST_CLOSED ? -1 : 0;
-        has_finished |= kind == HOST_JOB_FINISHED;
-    }
-    return !has_finished || closing > 0 || IS_ONE_OF(engine, TERMS_WORKER, TERMS_FLINK_JOB);
+    const struct traced_run *run = subject->run;
+    return engine_descriptor_of_run(run->world)->fetches_input ||
+           !HAS(run, 0, subject->end, .kind = HOST_JOB_FINISHED) ||
+           COUNT(run, 0, subject->end, .kind = HOST_CLOSE) >
+               COUNT(run, 0, subject->end, .kind = HOST_CLOSED);
 }
 
-static bool has_restarted(const struct premise_subject *subject)
+static uint32_t end_of_request(const struct premise_subject *subject, enum journal_kind kind)
 {
-    for (uint32_t at = 0; at < subject->end; at++) {
-        const struct journal_entry *entry = trace_entry(subject->run, at);
-        if ((entry_starts(entry) && entry->attempt > 1) ||
-            entry_is(entry, HOST_FLINK_JOB, FLINK_JOB_TASKS_RESTART)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static uint32_t response_of(const struct premise_subject *subject)
-{
-    return trace_find(subject->run,
-                      WIRE_ANSWERED,
-                      trace_entry(subject->run, subject->request)->request,
-                      subject->end);
+    const struct traced_run *run = subject->run;
+    return trace_find(run, kind, entry_request(run, subject->request), subject->end);
 }
 
 static bool has_failed(const struct premise_subject *subject)
 {
-    const struct traced_run *run = subject->run;
-    const uint32_t response = response_of(subject);
-    return response == NO_POSITION || trace_is_error(run, response) ||
-           trace_find(run, WIRE_CANCELLED, trace_entry(run, response)->request, subject->end) !=
-               NO_POSITION;
-}
-
-static bool is_unanswered(const struct premise_subject *subject)
-{
-    const uint32_t request = trace_entry(subject->run, subject->request)->request;
-    return response_of(subject) == NO_POSITION &&
-           trace_find(subject->run, WIRE_CANCELLED, request, subject->end) == NO_POSITION;
-}
-
-static bool has_error_inside(const struct premise_subject *subject)
-{
-    const uint32_t response = response_of(subject);
-    return response != NO_POSITION && trace_entry(subject->run, response)->code == PORT_OK &&
-           trace_is_error(subject->run, response);
-}
-
-static bool is_tied(const struct premise_subject *subject, struct premise_delivery delivery)
-{
-    for (uint32_t at = subject->position; delivery.earlier > 0 && at < delivery.release; at++) {
-        if (is_write_of(subject->run, at, delivery.first)) {
-            return false;
-        }
-    }
-    return true;
+    const uint32_t response = end_of_request(subject, WIRE_ANSWERED);
+    return response == NO_POSITION || trace_is_error(subject->run, response) ||
+           end_of_request(subject, WIRE_CANCELLED) != NO_POSITION;
 }
 
 static bool are_others_redelivered(const struct premise_subject *subject,
                                    struct premise_delivery delivery)
 {
     const struct traced_run *run = subject->run;
-    bool *was_delivered = flags_by_record(run);
-    for (uint32_t at = 0; at < delivery.release; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (entry->kind != HOST_RECORD || entry->record == subject->record ||
-            !trace_is_same_operator(entry, trace_entry(run, delivery.first))) {
-            continue;
-        }
-        if (at > subject->position && was_delivered[entry->record]) {
+    bool *was_delivered = record_flags(run);
+    FOR_EACH (at, run, 0, delivery.release, .kind = HOST_RECORD, .by = delivery.first) {
+        const record_id record = trace_entry(run, at)->record;
+        if (at > subject->position && was_delivered[record]) {
             return true;
         }
-        was_delivered[entry->record] = true;
+        was_delivered[record] = record != subject->record;
     }
     return false;
 }
 
-static bool is_refused(const struct premise_subject *subject, struct premise_delivery delivery)
-{
-    bool has_thrown = false;
-    for (uint32_t at = delivery.first; at < delivery.end; at++) {
-        const struct journal_entry *entry = trace_entry(subject->run, at);
-        if (entry->kind == HOST_ACCEPTED && entry->record == subject->record) {
-            return false;
-        }
-        has_thrown |= entry_is(entry, HOST_CALL, HOST_CALL_PUT_THREW) &&
-                      trace_is_same_operator(entry, trace_entry(subject->run, delivery.first));
-    }
-    return has_thrown;
-}
-
-static bool is_revoked_after_refusal(const struct premise_subject *subject)
-{
-    bool has_thrown = false;
-    for (uint32_t at = 0; at < subject->end; at++) {
-        const struct journal_entry *entry = trace_entry(subject->run, at);
-        has_thrown |= entry_is(entry, HOST_CALL, HOST_CALL_PUT_THREW);
-        if (has_thrown && entry_is(entry, HOST_CALL, HOST_CALL_REVOKE)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool has_stored(const struct premise_subject *subject)
-{
-    const uint32_t request = trace_entry(subject->run, subject->request)->request;
-    for (uint32_t at = subject->request; at < subject->end; at++) {
-        const struct journal_entry *entry = trace_entry(subject->run, at);
-        if (entry_stores(entry) && entry->request == request && entry->record == subject->record) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Whether the subject has what a premise speaks of. */
-static bool applies(const struct premise_subject *subject,
-                    enum premise premise,
-                    struct premise_delivery delivery)
-{
-    const premise_set of_run = NEEDS(RESTARTED) | NEEDS(REFUSED_AND_REVOKED) | NEEDS(STAGED) |
-                               NEEDS(REDELIVERED) | NEEDS(REQUESTED) | NEEDS(UNFINISHED);
-    const premise_set of_request_alone = NEEDS(FAILED) | NEEDS(ERROR_INSIDE) | NEEDS(UNANSWERED);
-    const premise_set of_request =
-        of_request_alone | NEEDS(NOT_OF_OTHERS) | NEEDS(NOT_RETRIED) | NEEDS(OTHER_REQUEST);
-    const premise_set of_delivery = NEEDS(UNSENT) | NEEDS(NOT_RETRIED) | NEEDS(TIED) |
-                                    NEEDS(OTHERS_REDELIVERED) | NEEDS(NOT_REFUSED);
-    const premise_set of_content = NEEDS(SENT) | NEEDS(SENT_TWICE) | NEEDS(UNSENT) |
-                                   NEEDS(NOT_OF_OTHERS) | NEEDS(NOT_RETRIED) |
-                                   NEEDS(OTHER_REQUEST) | NEEDS(OVERTAKEN);
-    const premise_set of_details = of_content | NEEDS(FAILED) | NEEDS(ERROR_INSIDE) | NEEDS(TIED);
-    const struct transcript *transcript = subject->run->transcript_or_null;
-    const enum terms_engine engine = terms_of(subject->run->world)->engine;
-    const premise_set own = UINT64_C(1) << premise;
-    if (transcript == NULL || (transcript->is_full && (own & of_details) != 0)) {
-        return false;
-    }
-    if (events_settle(premise)) {
-        return true;
-    }
-    premise_set meaningless = subject->record == 0 ? ~(of_run | of_request_alone) : 0;
-    meaningless |= subject->request == NO_POSITION ? of_request : 0;
-    meaningless |= delivery.first == NO_POSITION ? of_delivery : 0;
-    meaningless |= transcript->log->equal_payloads ? of_content : 0;
-    meaningless |= engine == TERMS_FLINK_JOB ? NEEDS(RELEASED) : 0;
-    return (own & meaningless) == 0 &&
-           (premise != PREMISE_TIED ||
-            trace_release_of(subject->run, subject->record) != NO_POSITION);
-}
-
-static enum answer answer(const struct premise_subject *subject,
-                          enum premise premise,
-                          struct premise_delivery delivery)
+static bool has_aborted_copy(const struct premise_subject *subject)
 {
     const struct traced_run *run = subject->run;
+    bool has = false;
+    FOR_EACH (at, run, 0, subject->end, .kind = HOST_INJECTED) {
+        has |= entry_meets_failure(run, at, "aborted_only")
+                   ? HAS(run, subject->position, subject->position + 1, .test = is_unpublished)
+                   : subject->record != 0 && trace_entry(run, at)->record == subject->record;
+    }
+    return has && engine_descriptor_of_run(run->world)->fetches_input;
+}
+
+/* Whether another request has the method of the blamed one. */
+static bool is_repeated(const struct premise_subject *subject)
+{
+    const struct journal_entry *blamed = entry_at(subject->run, subject->request);
+    bool is = false;
+    FOR_EACH (at, subject->run, 0, subject->end, .kind = WIRE_ISSUED) {
+        const struct journal_entry *other = trace_entry(subject->run, at);
+        is |= at != subject->request && entry_is(other, blamed->kind, blamed->code) &&
+              other->service == blamed->service;
+    }
+    return is;
+}
+
+#define IN_RUN(...)     HAS(run, 0, end, __VA_ARGS__)
+#define SINCE_READ(...) HAS(run, is_found(read) ? read : 0, end, __VA_ARGS__)
+#define AT_STEP(...)    HAS(run, subject->position, subject->position + 1, __VA_ARGS__)
+
+static bool
+holds(const struct premise_subject *subject, enum premise premise, struct premise_delivery delivery)
+{
+    const struct traced_run *run = subject->run;
+    const record_id record = subject->record;
+    const uint32_t request = subject->request;
+    const uint32_t end = subject->end;
+    const uint32_t read = FIRST(run, 0, end, .kind = HOST_RECORD, .record = record);
     switch (premise) {
-    case PREMISE_RELEASED:
-        return answer_of(trace_release_of(run, subject->record) < subject->end);
-    case PREMISE_UNREAD:
-        return answer_of(delivery.first == NO_POSITION);
-    case PREMISE_REDELIVERED:
-        return answer_of(is_redelivered(subject));
-    case PREMISE_READ_ONCE:
-        return answer_of(!is_redelivered(subject));
-    case PREMISE_RESTARTED:
-        return answer_of(has_restarted(subject));
-    case PREMISE_SENT:
-        /* A record is not recognised in every format, so its absence refutes nothing. */
-        return count_writes(subject, 0, subject->end, NO_POSITION) > 0 ? ANSWER_YES : ANSWER_NONE;
-    case PREMISE_SENT_TWICE:
-        return answer_of(count_writes(subject, 0, subject->end, NO_POSITION) > 1);
-    case PREMISE_UNSENT:
-        return answer_of(count_writes(subject, delivery.first, delivery.end, delivery.first) == 0);
-    case PREMISE_NOT_OF_OTHERS:
-        return answer_of(trace_message(run, subject->request)->record_count == 0 ||
-                         chain_is_sent_at(run, subject->request, subject->record));
-    case PREMISE_FAILED:
-        return answer_of(has_failed(subject));
-    case PREMISE_ERROR_INSIDE:
-        return answer_of(has_error_inside(subject));
-    case PREMISE_NOT_RETRIED:
-        return answer_of(
-            count_writes(subject, subject->request + 1, delivery.end, subject->request) == 0);
-    case PREMISE_TIED:
-        return answer_of(is_tied(subject, delivery));
-    case PREMISE_OTHERS_REDELIVERED:
-        return answer_of(are_others_redelivered(subject, delivery));
-    case PREMISE_NOT_REFUSED:
-        return terms_of(run->world)->engine == TERMS_CONNECT || is_refused(subject, delivery)
-                   ? answer_of(!is_refused(subject, delivery))
-                   : ANSWER_NONE;
-    case PREMISE_REFUSED_AND_REVOKED:
-        return answer_of(is_revoked_after_refusal(subject));
-    case PREMISE_STAGED:
-        return answer_of(trace_find(run, HOST_STAGED, 0, subject->end) != NO_POSITION);
-    case PREMISE_OTHER_REQUEST:
-        return answer_of(!has_stored(subject));
-    case PREMISE_REQUESTED:
-        return answer_of(subject->request < subject->end);
-    case PREMISE_UNANSWERED:
-        return answer_of(is_unanswered(subject));
-    case PREMISE_OVERTAKEN:
-        return answer_of(is_overtaken(subject));
-    case PREMISE_UNFINISHED:
-        return answer_of(is_unfinished(subject));
-#define X(constant, ...) case PREMISE_##constant:
-#include "reports/story/facts/events.def"
+#define X(constant, name, denial, scope, its_test)                                                 \
+    case PREMISE_##constant:                                                                       \
+        return its_test;
+#include "reports/story/facts/premises.def"
 #undef X
-        return answer_of(events_show(subject, premise));
     case PREMISE_COUNT:
         break;
     }
     UNREACHABLE();
 }
 
+static unsigned lacks_of(const struct premise_subject *subject, struct premise_delivery delivery)
+{
+    const struct traced_run *run = subject->run;
+    unsigned lacks = subject->record == 0 ? OF_RECORD | OF_CONTENT : 0;
+    lacks |= subject->request == NO_POSITION ? OF_REQUEST : 0;
+    lacks |= delivery.first == NO_POSITION ? OF_DELIVERY : 0;
+    lacks |= trace_release_of(run, subject->record) == NO_POSITION ? OF_RELEASE : 0;
+    lacks |= engine_descriptor_of_run(run->world)->keeps_state ? OF_WORKER : 0;
+    lacks |= run->transcript_or_null->is_full ? OF_DETAILS | OF_CONTENT : 0;
+    return lacks | (run->transcript_or_null->log->equal_payloads ? OF_CONTENT : 0);
+}
+
 struct premise_results premises_check(const struct premise_subject *subject, premise_set premises)
 {
     struct premise_results results = {0};
     const struct premise_delivery delivery = premise_delivery_of(subject);
+    const unsigned lacks = lacks_of(subject, delivery);
     for (enum premise premise = 0; premise < PREMISE_COUNT; premise++) {
-        const premise_set own = UINT64_C(1) << premise;
-        if ((premises & own) != 0 && applies(subject, premise, delivery)) {
-            const enum answer found = answer(subject, premise, delivery);
-            results.confirmed |= found == ANSWER_YES ? own : 0;
-            results.refuted |= found == ANSWER_NO ? own : 0;
+        const premise_set own = premises & UINT64_C(1) << premise;
+        if (own == 0 || (types[premise].scope & lacks) != 0) {
+            continue;
+        }
+        if (holds(subject, premise, delivery)) {
+            results.confirmed |= own;
+        } else if ((types[premise].scope & NEVER_REFUTED) == 0) {
+            results.refuted |= own;
         }
     }
     return results;
 }
 
-static const struct {
-    const char *name;
-    const char *denial;
-} texts[PREMISE_COUNT] = {
-#define X(constant, ...)         TEXTS(__VA_ARGS__, 0)
-#define TEXTS(name, denial, ...) {(name), (denial)},
-#include "reports/story/facts/premises.def"
-#undef TEXTS
-#undef X
-};
-
 const char *premise_name(enum premise premise)
 {
-    return texts[premise].name;
+    return types[premise].name;
 }
 
 const char *premises_denial(const struct traced_run *run, premise_set refuted)
 {
-    if (refuted == 0) {
-        return "the run has too few details";
+    for (enum premise premise = 0; premise < PREMISE_COUNT; premise++) {
+        if ((refuted >> premise & 1) != 0) {
+            return phrase_of_table(run, types[premise].denial);
+        }
     }
-    enum premise first = 0;
-    while ((refuted >> first & 1) == 0) {
-        first++;
-    }
-    return phrase_of_table(run, texts[first].denial);
+    return "the run has too few details";
 }

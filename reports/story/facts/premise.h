@@ -34,7 +34,7 @@ struct premise_results {
     premise_set refuted;
 };
 
-/* O(entries) for each. */
+/* O(entries) for each. The run must have a transcript. */
 struct premise_results premises_check(const struct premise_subject *subject, premise_set premises);
 
 /* Whether a sentence may be printed: nothing is refuted, and the journal shows at least one fact. */
@@ -53,7 +53,7 @@ struct premise_delivery {
     uint32_t first; /* NO_POSITION if the record was never delivered */
     uint32_t end;
     uint32_t release; /* or `end` */
-    uint32_t earlier; /* how many came before it */
+    bool is_repeated; /* another came before it */
 };
 struct premise_delivery premise_delivery_of(const struct premise_subject *subject);
 

@@ -3,22 +3,15 @@
 #include "reports/story/facts/chain.h"
 #include "reports/story/journal/entries.h"
 
-#define X(constant, word, names, blame, title, of_sink, of_worker, action, premises)               \
-    _Static_assert(((premises) != 0) !=                                                            \
-                       ((constant) == STEP_UNDETERMINED || (constant) == STEP_UNEXPLAINED),        \
-                   #constant " must declare what the journal has to show");
+#define X(constant, word, names, blame, title, action, premises)                                   \
+    static_assert(((premises) != 0) !=                                                             \
+                      ((constant) == STEP_UNDETERMINED || (constant) == STEP_UNEXPLAINED),         \
+                  #constant " must declare what the journal has to show");
 #include "reports/story/facts/steps.def"
 #undef X
 
 const struct step_type step_types[STEP_KIND_COUNT] = {
-    {"",
-     NAMES_NOTHING,
-     BLAME_REQUEST,
-     "",
-     REMEDY_NONE,
-     REMEDY_NONE,
-     "had the wrong content, target or time",
-     0},
+    {"", NAMES_NOTHING, BLAME_REQUEST, "", "had the wrong content, target or time", 0},
 #define X(constant, ...) {__VA_ARGS__},
 #include "reports/story/facts/steps.def"
 #undef X

@@ -1,12 +1,11 @@
 /* The deciding step of a violation is the last event that changed what became of a record or of the
- * job. steps.def gives each kind of step its word, title and remedies.
+ * job. steps.def gives each kind of step its word and title.
  *
  * For example, STEP_NOT_FLUSHED gives the id "loss/flush/not-flushed". */
 #ifndef REPORTS_STORY_FACTS_STEP_H
 #define REPORTS_STORY_FACTS_STEP_H
 
 #include "reports/story/facts/premise.h"
-#include "reports/story/journal/trace_text.h"
 
 enum step_kind {
     STEP_UNKNOWN = 0, /* the oracle's own class and entry say all that is known */
@@ -14,15 +13,6 @@ enum step_kind {
 #include "reports/story/facts/steps.def"
 #undef X
     STEP_KIND_COUNT,
-};
-
-enum remedy {
-    REMEDY_OF_STEP = 0, /* the run allows no better one */
-    REMEDY_NONE,
-#define X(constant, ...) constant,
-#include "reports/story/words/remedies.def"
-#undef X
-    REMEDY_COUNT,
 };
 
 /* What stands in the middle of an id. One bug must not get an id for each call in which it happens to
@@ -58,8 +48,6 @@ struct step_type {
     enum step_names names;
     enum step_blame blame;
     const char *title;
-    enum remedy of_sink;
-    enum remedy of_worker;
     const char *action;
     premise_set premises;
 };

@@ -2,11 +2,8 @@
 
 #include "models/failures/catalogue.h"
 #include "reports/story/journal/entries.h"
-#include "reports/story/journal/trace_text.h"
-#include "sim/os/words.h"
 
 #include <ctype.h>
-#include <string.h>
 
 static bool has(const char *names, struct bytes name)
 {
@@ -177,6 +174,9 @@ const char *triggers_of_failure(const struct failure *failure)
 
 const char *triggers_of_response(const struct traced_run *run, uint32_t response)
 {
+    if (response == 0) {
+        return TRIGGER_NONE;
+    }
     const struct journal_entry *entry = trace_entry(run, response);
     const struct failure *failure = triggers_failure_or_null(run, response);
     if (entry->kind == WIRE_CANCELLED ||
@@ -188,6 +188,12 @@ const char *triggers_of_response(const struct traced_run *run, uint32_t response
            : entry->code != PORT_OK                               ? port_code_name(entry->code)
            : trace_message(run, response)->meaning == PRINT_FAILS ? TRIGGER_REJECTED
                                                                   : TRIGGER_NONE;
+}
+
+bool triggers_name_failure(const struct traced_run *run, uint32_t at)
+{
+    return IS_ONE_OF(trace_entry(run, at)->kind, WIRE_ANSWERED, WIRE_CANCELLED) &&
+           strcmp(triggers_of_response(run, at), TRIGGER_NONE) != 0;
 }
 
 const char *triggers_of_wrong_value(const struct traced_run *run, uint32_t effect)

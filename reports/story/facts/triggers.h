@@ -51,8 +51,11 @@ const char *triggers_text_or_null(struct text_pool *texts, const struct triggers
 /* The injected failure behind a response, also one that began at an earlier request. */
 const struct failure *triggers_failure_or_null(const struct traced_run *run, uint32_t response);
 
-/* The trigger that a response or a cancellation is. */
+/* The trigger that a response or a cancellation is; at position 0, TRIGGER_NONE. */
 const char *triggers_of_response(const struct traced_run *run, uint32_t response);
+
+/* Whether an entry is one of those two, and has a trigger. */
+bool triggers_name_failure(const struct traced_run *run, uint32_t at);
 
 /* Those of an effect with wrong fields, as "field.NAME". */
 const char *triggers_of_wrong_value(const struct traced_run *run, uint32_t effect);

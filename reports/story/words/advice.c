@@ -1,71 +1,48 @@
 #include "reports/story/words/advice.h"
 
 #include "reports/story/cause/title.h"
+#include "reports/story/journal/entries.h"
 #include "reports/story/journal/phrase.h"
-#include "sim/core/engine/descriptor.h"
-#include "sim/os/words.h"
-
-#define X(constant, text, premises)                                                                \
-    _Static_assert((premises) != 0, #constant " must declare what the journal has to show");
-#include "reports/story/words/remedies.def"
-#undef X
 
 static const struct {
     const char *text;
     premise_set premises;
 } remedies[REMEDY_COUNT] = {
-    [REMEDY_NONE] = {"", 0},
-#define X(constant, text, premises) [constant] = {(text), (premises)},
-#include "reports/story/words/remedies.def"
+    [REMEDY_OF_STEP] = {"", 0},
+#define X(constant, applies, premises, text) [constant] = {(text), (premises)},
+#include "reports/story/cause/remedies.def"
 #undef X
 };
 
-/* How to make a second write harmless, where the destination has no unique keys. */
-static enum remedy against_repeats(const struct traced_run *run, const struct diagnosis *diagnosis)
-{
-    static const struct {
-        const char *methods;
-        enum remedy remedy;
-    } ways[] = {
-        {"InsertAll AppendRows", REMEDY_BIGQUERY_REPEATS},
-        {"Publish", REMEDY_PUBSUB_REPEATS},
-        {"CreateTask", REMEDY_NAMED_TASKS},
-    };
-    const struct port_method *method = trace_message(run, diagnosis->request)->method;
-    const bool is_repeat = diagnosis->step == STEP_REPLAYED || diagnosis->step == STEP_RETRIED;
-    for (size_t i = 0; is_repeat && method != NULL && i < ARRAY_COUNT(ways); i++) {
-        if (words_contain(ways[i].methods, bytes_of_text(method->name))) {
-            return ways[i].remedy;
-        }
-    }
-    return diagnosis->remedy;
-}
+#define X(constant, applies, premises, text)                                                       \
+    static_assert((premises) != 0 || (constant) == REMEDY_NONE,                                    \
+                  #constant " must declare what the journal has to show");
+#include "reports/story/cause/remedies.def"
+#undef X
 
-/* These are those of a sink, where that fits. */
-static enum remedy remedy_of_job(enum step_kind step)
-{
-    if (step == STEP_COUNTED_TWICE || step == STEP_REPLAYED || step == STEP_EARLY) {
-        return REMEDY_JOB_COMMITS;
-    }
-    return step == STEP_OFFSET_RESET                       ? REMEDY_JOB_START
-           : step == STEP_WRONG_VALUE || step == STEP_HANG ? REMEDY_NONE
-                                                           : step_types[step].of_sink;
-}
+#define JOB      (engine == TERMS_FLINK_JOB)
+#define WORKER   (engine == TERMS_WORKER)
+#define CONSUMER (WORKER && phrase_source(run) == FEED_TOPIC)
+#define SINK     (engine != TERMS_WORKER)
+#define IS(...)  IS_ONE_OF(step, __VA_ARGS__)
+#define REPEATS(methods)                                                                           \
+    (WORKER && IS(STEP_REPLAYED, STEP_RETRIED) &&                                                  \
+     words_contain(methods, entry_method(run, diagnosis->request)))
 
+/* The first row that applies, or that the explanation has chosen. Those choices are not worded for a whole job. */
 static enum remedy remedy_of(const struct traced_run *run, const struct diagnosis *diagnosis)
 {
-    if (engine_descriptor_of_run(run->world)->keeps_state) {
-        return remedy_of_job(diagnosis->step);
-    }
-    const bool is_worker = engine_descriptor_of_run(run->world)->fetches_input;
-
-    const enum remedy own = is_worker ? against_repeats(run, diagnosis) : diagnosis->remedy;
+    const enum terms_engine engine = terms_of(run->world)->engine;
+    const enum remedy chosen = JOB ? REMEDY_OF_STEP : diagnosis->remedy;
     const enum step_kind step =
         title_is_released_after_write(diagnosis) ? diagnosis->candidates[0] : diagnosis->step;
-    return own != REMEDY_OF_STEP                             ? own
-           : title_is_of_function_without_retries(run, step) ? REMEDY_RETRY_FUNCTION
-           : is_worker                                       ? step_types[step].of_worker
-                                                             : step_types[step].of_sink;
+#define X(constant, applies, premises, text)                                                       \
+    if (chosen == (constant) || (applies)) {                                                       \
+        return constant;                                                                           \
+    }
+#include "reports/story/cause/remedies.def"
+#undef X
+    return REMEDY_OF_STEP;
 }
 
 struct advice advice_of(const struct traced_run *run, const struct diagnosis *diagnosis)
@@ -73,12 +50,10 @@ struct advice advice_of(const struct traced_run *run, const struct diagnosis *di
     const struct hazard_type *hazard = &hazard_types[diagnosis->hazard];
     const bool is_hazard = diagnosis->hazard != HAZARD_NONE;
     const enum remedy remedy = remedy_of(run, diagnosis);
+    const char *text = is_hazard ? hazard->remedy : phrase_of_table(run, remedies[remedy].text);
     const struct premise_subject subject = diagnosis_subject(run, diagnosis);
     const struct premise_results found =
         premises_check(&subject, is_hazard ? hazard->premises : remedies[remedy].premises);
-    if (!premises_support(found)) {
-        return (struct advice){"", 0};
-    }
-    return (struct advice){is_hazard ? hazard->remedy : phrase_of_table(run, remedies[remedy].text),
-                           found.confirmed};
+    return premises_support(found) ? (struct advice){text, found.confirmed}
+                                   : (struct advice){"", 0};
 }

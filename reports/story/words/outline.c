@@ -40,7 +40,7 @@ weight_of(const struct traced_run *run, const struct diagnosis *diagnosis, uint3
     if (position == diagnosis->position) {
         return WEIGHT_DECIDES;
     }
-    if (diagnosis->explains_or_null != NULL && diagnosis->explains_or_null[position]) {
+    if (diagnosis->explains[position]) {
         return WEIGHT_EXPLAINS;
     }
     switch (entry->kind) {

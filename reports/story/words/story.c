@@ -189,12 +189,12 @@ static bool *choose_steps(const struct traced_run *run,
                           const struct step *steps,
                           uint32_t count,
                           uint32_t decisive,
-                          const bool *explains_or_null)
+                          const bool *explains)
 {
     bool *is_chosen = text_memory(run->texts, (size_t)count + 1, sizeof(bool));
     uint32_t room = count <= REPORT_CHAIN_LINES ? count : REPORT_CHAIN_LINES - 1;
-    for (uint32_t i = count; explains_or_null != NULL && room > 2 * NEAR_STEPS + 1 && i-- > 0;) {
-        is_chosen[i] = explains_or_null[steps[i].position];
+    for (uint32_t i = count; room > 2 * NEAR_STEPS + 1 && i-- > 0;) {
+        is_chosen[i] = explains[steps[i].position];
         room -= is_chosen[i] ? 1 : 0;
     }
     for (uint32_t group = 0; group < 3; group++) {
@@ -258,7 +258,7 @@ const char *story_chain_text(const struct traced_run *run,
     while (decisive < count && steps[decisive].position < diagnosis->position) {
         decisive++;
     }
-    const bool *is_chosen = choose_steps(run, steps, count, decisive, diagnosis->explains_or_null);
+    const bool *is_chosen = choose_steps(run, steps, count, decisive, diagnosis->explains);
     const char *text = "";
     uint32_t left_out = 0;
     for (uint32_t i = 0; i < count; i++) {

@@ -1,6 +1,6 @@
 #include "reports/story/words/swimlane.h"
 
-#include "reports/story/facts/worker_steps.h"
+#include "reports/story/facts/history.h"
 #include "reports/story/words/swimlane_words.h"
 #include "scenarios/read/services/catalogue.h"
 #include "sim/core/engine/descriptor.h"
@@ -71,7 +71,7 @@ static void find_chain(struct maker *maker)
         maker->chain =
             chain_of_record(run, chain_subject(run, culprit->subject_kind, culprit->subject));
         chain_add_calls(run, &maker->chain);
-        worker_steps_add(run, maker->chain.record, &maker->chain);
+        history_add_release(run, &maker->chain);
     }
     for (uint32_t i = 0; i < maker->journal->count; i++) {
         const uint32_t request = journal_at(maker->journal, i)->request;

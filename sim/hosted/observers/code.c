@@ -1,6 +1,7 @@
 #include "sim/hosted/observers/code.h"
 
 #include "reports/story/journal/stack_trace.h"
+#include "sim/os/files.h"
 #include "sim/os/words.h"
 
 #include <inttypes.h>
@@ -404,6 +405,22 @@ code_find_call(struct text_pool *texts, const struct code *code, const char *cal
     return best == NULL ? NULL : place_at(texts, best, best->line);
 }
 
+/* Python prints the whole path of a frame in quotes, so a library's base.py is not taken for the user's. `end` is
+ * where the file's name ends. The JVM prints only that name. */
+static bool
+is_in_file(struct text_pool *texts, const char *stack, const char *end, const char *file)
+{
+    if (*end != '"') {
+        return true;
+    }
+    const char *start = end;
+    while (start > stack && start[-1] != '"') {
+        start--;
+    }
+    const char *path = text_format(texts, "%.*s", (int)(end - start), start);
+    return strcmp(path, path_whole(texts, file)) == 0 || file_is_same(path, file);
+}
+
 const struct report_source *
 code_find_frame(struct text_pool *texts, const struct code *code, const char *stack)
 {
@@ -419,7 +436,9 @@ code_find_frame(struct text_pool *texts, const struct code *code, const char *st
             method->line_count == 0 ? 0 : method->lines[method->line_count - 1].number;
         for (const char *at = strstr(stack, start); at != NULL; at = strstr(at + 1, start)) {
             const unsigned long line = strtoul(at + strlen(start), NULL, 10);
+            const char *end = at + strlen(start) - strlen(format->before_line);
             if (line >= method->line && line <= last &&
+                is_in_file(texts, stack, end, method->file) &&
                 (best_at == NULL || (format->is_innermost_last ? at >= best_at : at < best_at))) {
                 best = method;
                 best_at = at;

@@ -93,6 +93,21 @@ static void calls_and_frames_are_found_in_the_code_that_ran(void **state)
     text_pool_fini(&texts);
 }
 
+static void a_frame_of_python_is_matched_by_its_whole_path(void **state)
+{
+    (void)state;
+    struct text_pool texts = {0};
+    struct code_line last = {.number = 2000};
+    struct code_method method = {"/app/base.py", "run", "run", 1, .lines = &last, .line_count = 1};
+    const struct code code = {.methods = &method, .count = 1};
+    const char *stack =
+        "Traceback (most recent call last):\n"
+        "  File \"/app/base.py\", line 21, in run\n"
+        "  File \"/venv/site-packages/sqlalchemy/engine/base.py\", line 950, in begin\n";
+    assert_int_equal(code_find_frame(&texts, &code, stack)->first, 21);
+    text_pool_fini(&texts);
+}
+
 static void each_method_gets_a_place_before_any_gets_two(void **state)
 {
     (void)state;
@@ -155,6 +170,7 @@ TEST_MAIN(code,
           TEST(what_writing_can_reach_comes_first),
           TEST(each_line_counts_once_and_a_class_that_never_ran_counts_too),
           TEST(calls_and_frames_are_found_in_the_code_that_ran),
+          TEST(a_frame_of_python_is_matched_by_its_whole_path),
           TEST(each_method_gets_a_place_before_any_gets_two),
           TEST(a_call_site_is_the_first_frame_that_is_no_wrapper),
           TEST(a_damaged_listing_names_no_more_than_it_has))

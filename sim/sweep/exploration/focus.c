@@ -100,6 +100,7 @@ bool focus_tape(struct text_pool *texts,
     if (tape->count > CHOICES_MAX) {
         return false;
     }
+    reproducer_keep_details(reproducer);
     const struct anchors all = anchors_of_tape(texts, reproducer, tape);
     const struct finding *finding = reproducer_find(reproducer, culprit);
     if (finding == NULL) {

@@ -209,11 +209,6 @@ static const char *project_include_violation(const char *path, const char *inclu
         starts_with(included, "sinks/port/as_")) {
         return NULL;
     }
-    /* The table of steps needs the names of the remedies. */
-    if (strcmp(path, "reports/story/facts/step.h") == 0 &&
-        strcmp(included, "reports/story/words/remedies.def") == 0) {
-        return NULL;
-    }
     bool is_narrow = false;
     for (size_t i = 0; i < ARRAY_COUNT(narrow_permissions); i++) {
         is_narrow |= is_in_room(path, narrow_permissions[i].from);

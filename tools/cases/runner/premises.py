@@ -1,7 +1,6 @@
 """Checks the premises that a finding declares against the trace of its saved failure.
 
-This reader shares no code with sinkproof's. The definitions are those of story/facts/premises.def
-and events.def.
+This reader shares no code with sinkproof's. The definitions are those of story/facts/premises.def.
 """
 
 import re

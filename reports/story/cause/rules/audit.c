@@ -2,126 +2,166 @@
 #include "sim/core/audit.h"
 
 #include "reports/story/cause/rules/rules.h"
-#include "reports/story/facts/history.h"
-#include "sim/os/words.h"
 
-#include <inttypes.h>
-#include <string.h>
+#define LOST_WRITES_SHOWN 3u
+#define RELEASES_SEARCHED 1000u
 
-static bool has_failed(const struct traced_run *run, uint32_t position)
-{
-    const struct journal_entry *entry = trace_entry(run, position);
-    if (!entry_ends_request(entry) ||
-        strcmp(triggers_of_response(run, position), TRIGGER_NONE) == 0) {
-        return false;
-    }
-    const struct port_method *method =
-        trace_message(run, trace_find(run, WIRE_ISSUED, entry->request, position))->method;
-    return method != NULL && !words_contain(FEED_READING_CALLS, bytes_of_text(method->name));
-}
-
-/* The last of each before the harm was done; 0 if there was none. */
-struct last_events {
-    uint32_t failure; /* of a request about the record, or without a record an injected one */
-    uint32_t restart;
-    uint32_t redelivery;
-    uint32_t release;
+static const enum step_kind steps_of_flaws[AUDIT_FLAW_COUNT] = {
+    [AUDIT_FLAW_PARTLY_STORED] = STEP_PARTLY_STORED,
+    [AUDIT_FLAW_BARE_LETTER] = STEP_INCOMPLETE_DEAD_LETTER,
+    [AUDIT_FLAW_OVERWRITTEN] = STEP_OVERWRITTEN,
+    [AUDIT_FLAW_SHORT_TOTAL] = STEP_SHORT_TOTAL,
+    [AUDIT_FLAW_WRONG_TOTAL] = STEP_WRONG_TOTAL,
+    [AUDIT_FLAW_COUNTED_TWICE] = STEP_COUNTED_TWICE,
+    [AUDIT_FLAW_WRONG_VALUE] = STEP_WRONG_VALUE,
+    [AUDIT_FLAW_UNFILTERED] = STEP_UNFILTERED,
+    [AUDIT_FLAW_STALE] = STEP_STALE_VERSION,
+    [AUDIT_FLAW_NOT_DELETED] = STEP_KEY_NOT_DELETED,
+    [AUDIT_FLAW_DESTROYED] = STEP_EARLIER_ROW,
+    [AUDIT_FLAW_OTHER_ROWS] = STEP_OTHER_ROWS,
 };
 
-static struct last_events find_last_events(const struct analysis *analysis, record_id record)
+static bool fails_other_than_poll(const struct traced_run *run, uint32_t at)
 {
+    return triggers_name_failure(run, at) &&
+           !words_contain(FEED_READING_CALLS, entry_method(run, at));
+}
+
+static bool fails_by_fault(const struct traced_run *run, uint32_t at)
+{
+    return (trace_is_injected(run, at) || trace_entry(run, at)->code == PORT_DEADLINE_EXCEEDED) &&
+           fails_other_than_poll(run, at);
+}
+
+void audit_gather(struct analysis *analysis)
+{
+    if (analysis->topic != TOPIC_AUDIT) {
+        return;
+    }
     const struct traced_run *run = analysis->run;
-    struct last_events found = {0};
-    bool *is_delivered = text_memory(
-        run->texts, (size_t)feed_log(feed_of(run->world))->record_count + 1, sizeof(bool));
-    for (uint32_t at = 0; at < analysis->end; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        const bool is_own = record == 0 || entry->record == record;
-        if (entry->kind == HOST_RECORD && is_own) {
-            found.redelivery = is_delivered[entry->record] ? at : found.redelivery;
-            is_delivered[entry->record] = is_delivered[0] = true;
-        } else if (entry->kind == HOST_ACKNOWLEDGED && is_own) {
-            found.release = at;
-        } else if (entry_starts(entry) && is_delivered[0]) {
-            found.restart = at;
-        } else if (has_failed(run, at) && (record == 0 ? trace_is_injected(run, at) ||
-                                                             entry->code == PORT_DEADLINE_EXCEEDED
-                                                       : analysis->diagnosis.chain.has[at])) {
-            found.failure = at;
-        }
-    }
-    return found;
-}
-
-/* A total has no record, so its story is that of the message or the request that came twice or failed. No
- * acknowledgement changes a total. */
-static void explain_total(struct analysis *analysis, struct last_events before)
-{
-    const struct traced_run *run = analysis->run;
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    const bool may_be_reread =
-        diagnosis->step == STEP_COUNTED_TWICE && analysis_is_of_worker(analysis);
-    const uint32_t reread = may_be_reread ? history_released_redelivery(run, analysis->end) : 0;
-    const uint32_t release =
-        reread == 0 ? 0 : trace_release_of(run, trace_entry(run, reread)->record);
-    const uint32_t steps[] = {before.restart, before.failure, before.redelivery};
-    diagnosis->chain.has[before.release] |= before.release != 0;
-    for (size_t i = 0; i < ARRAY_COUNT(steps); i++) {
-        if (steps[i] != 0) {
-            diagnosis->chain.has[steps[i]] = true;
-            analysis_point_at(analysis, steps[i]);
-            analysis_add_request(analysis, diagnosis->request);
-        }
-    }
-    if (reread != 0 && trace_entry(run, release)->code == FEED_COMMITTED) {
-        analysis_show(analysis, release);
-        analysis_settle(analysis, reread);
-        diagnosis->why_or_null =
-            text_format(run->texts,
-                        "after a restart, it read message %" PRIu32
-                        " again, although the group's committed offset was beyond that",
-                        trace_entry(run, reread)->record);
-    }
-}
-
-bool audit_has_flaw(struct analysis *analysis)
-{
-    return analysis->topic == TOPIC_AUDIT;
-}
-
-enum step_kind audit_step(const struct analysis *analysis)
-{
-    static const enum step_kind steps[AUDIT_FLAW_COUNT] = {
-        [AUDIT_FLAW_PARTLY_STORED] = STEP_PARTLY_STORED,
-        [AUDIT_FLAW_BARE_LETTER] = STEP_INCOMPLETE_DEAD_LETTER,
-        [AUDIT_FLAW_OVERWRITTEN] = STEP_OVERWRITTEN,
-        [AUDIT_FLAW_SHORT_TOTAL] = STEP_SHORT_TOTAL,
-        [AUDIT_FLAW_WRONG_TOTAL] = STEP_WRONG_TOTAL,
-        [AUDIT_FLAW_COUNTED_TWICE] = STEP_COUNTED_TWICE,
-        [AUDIT_FLAW_WRONG_VALUE] = STEP_WRONG_VALUE,
-        [AUDIT_FLAW_UNFILTERED] = STEP_UNFILTERED,
-        [AUDIT_FLAW_STALE] = STEP_STALE_VERSION,
-        [AUDIT_FLAW_NOT_DELETED] = STEP_KEY_NOT_DELETED,
-        [AUDIT_FLAW_DESTROYED] = STEP_EARLIER_ROW,
-        [AUDIT_FLAW_OTHER_ROWS] = STEP_OTHER_ROWS,
+    const record_id record = analysis->finding->record;
+    const uint32_t end = analysis->end;
+    const uint32_t read = FIRST(run, 0, end, .kind = HOST_RECORD, .record = record);
+    const bool *chain = analysis->diagnosis.chain.has;
+    analysis->audit = (struct audit_facts){
+        .step = steps_of_flaws[analysis->finding->subject],
+        .failure = record == 0 ? LAST(run, 0, end, .test = fails_by_fault)
+                               : LAST(run, 0, end, .among = chain, .test = fails_other_than_poll),
+        .restart = LAST(run, read, end, ANY_START),
+        .redelivery = history_redelivery(run, record, end),
+        .release = LAST(run, 0, end, .kind = HOST_ACKNOWLEDGED, .record = record),
     };
-    CHECK(analysis->finding->subject < AUDIT_FLAW_COUNT);
-    return steps[analysis->finding->subject];
+    analysis->diagnosis.was_visible = true; /* No other violation is then taken for its origin. */
 }
 
-/* Point at the entry at which the audit decided, and name the last kind of trouble before it. */
-static struct last_events point_at_flaw(struct analysis *analysis)
+/* The last kind of trouble before the harm. */
+static const char *triggers_of(const struct audit_facts *audit)
 {
-    const struct last_events before = find_last_events(analysis, analysis->finding->record);
+    const bool ends_in_failure =
+        audit->failure > audit->restart && audit->failure > audit->redelivery;
+    return !ends_in_failure && audit->restart != 0     ? TRIGGER_RESTART
+           : ends_in_failure || audit->redelivery != 0 ? TRIGGER_FAILED_REQUEST
+                                                       : TRIGGER_NONE;
+}
+
+/* --- a total, which has no record -------------------------------------------------------------- */
+
+struct lost_write {
+    uint32_t delivered;
+    uint32_t failure;
+    uint32_t released;
+};
+
+/* The first message from a position on that a total lacks, because it was released after a failed write. */
+static struct lost_write find_lost_write(const struct analysis *analysis, uint32_t from)
+{
+    const struct traced_run *run = analysis->run;
+    const bool is_short =
+        analysis->audit.step == STEP_SHORT_TOTAL && analysis->finding->record == 0;
+    uint32_t searched = 0;
+    FOR_EACH (at, run, from, is_short ? analysis->end : 0, .kind = HOST_ACKNOWLEDGED) {
+        const struct journal_entry *release = trace_entry(run, at);
+        const uint32_t delivered = LAST(run, 0, at, .kind = HOST_RECORD, .record = release->record);
+        /* In a batch, each message may have a write and an acknowledgement of its own. */
+        struct span span = {delivered, at};
+        FOR_EACH (before, run, delivered, at, .kind = HOST_ACKNOWLEDGED, .by = delivered) {
+            span.delivered =
+                trace_entry(run, before)->time < release->time ? before : span.delivered;
+        }
+        const uint32_t failure = handling_find_fault(analysis, span);
+        if (is_found(failure) || ++searched == RELEASES_SEARCHED) {
+            return (struct lost_write){delivered, failure, at};
+        }
+    }
+    return (struct lost_write){0};
+}
+
+/* Its story is that of the message or the request that came twice or failed. No acknowledgement changes a total. */
+static void tell_total(struct analysis *analysis)
+{
+    const struct audit_facts *audit = &analysis->audit;
+    struct diagnosis *diagnosis = &analysis->diagnosis;
+    struct lost_write lost = find_lost_write(analysis, 0);
+    if (!is_found(lost.failure)) {
+        const uint32_t steps[] = {audit->restart, audit->failure, audit->redelivery};
+        analysis_add(analysis, audit->release);
+        for (size_t i = 0; i < ARRAY_COUNT(steps); i++) {
+            analysis_add(analysis, steps[i]);
+            analysis_point_at(analysis, is_found(steps[i]) ? steps[i] : diagnosis->position);
+        }
+        return;
+    }
+    analysis_point_at(analysis, lost.failure);
+    diagnosis->triggers = TRIGGER_FAILED_REQUEST;
+    diagnosis->remedy = REMEDY_WORKER_ERROR_IGNORED;
+    analysis_add_logged(analysis, handling_reaction_to(analysis->run, lost.failure));
+    for (uint32_t i = 0; i < LOST_WRITES_SHOWN && is_found(lost.failure); i++) {
+        analysis_add(analysis, lost.delivered);
+        analysis_show(analysis, lost.failure);
+        analysis_show(analysis, lost.released);
+        lost = find_lost_write(analysis, lost.released + 1);
+    }
+}
+
+void audit_tell(struct analysis *analysis)
+{
+    const struct audit_facts *audit = &analysis->audit;
     analysis_point_at(analysis, analysis->end - 1);
-    analysis->diagnosis.triggers =
-        before.failure > before.restart && before.failure > before.redelivery
-            ? TRIGGER_FAILED_REQUEST
-        : before.restart != 0    ? TRIGGER_RESTART
-        : before.redelivery != 0 ? TRIGGER_FAILED_REQUEST
-                                 : TRIGGER_NONE;
-    analysis->diagnosis.was_visible = true; /* No other violation is then taken for its origin. */
-    return before;
+    analysis->diagnosis.triggers = triggers_of(audit);
+    if (audit->step == STEP_EARLIER_ROW) {
+        analysis_show(analysis, audit->failure > audit->restart ? audit->failure : audit->restart);
+        analysis_show(analysis, analysis->end - 1);
+    } else if (analysis->finding->record == 0) {
+        tell_total(analysis);
+    } else if (audit->step == STEP_PARTLY_STORED) {
+        analysis_point_at(analysis, audit->release);
+    }
+    chain_add_entry(&analysis->diagnosis.chain, analysis->diagnosis.position);
+}
+
+/* Whether a total or a value is wrong, and no failed request explains that. */
+bool audit_blames_no_request(const struct analysis *analysis)
+{
+    return IS_ONE_OF(analysis->audit.step, STEP_SHORT_TOTAL, STEP_WRONG_VALUE) &&
+           strcmp(triggers_of(&analysis->audit), TRIGGER_FAILED_REQUEST) != 0 &&
+           !is_found(find_lost_write(analysis, 0).failure);
+}
+
+/* --- a write that rests on a value which was no longer current --------------------------------- */
+
+static void tell_stale_read(struct analysis *analysis, struct history_stale_read stale)
+{
+    const struct traced_run *run = analysis->run;
+    analysis_show(analysis, stale.read);
+    analysis_show(analysis, stale.other);
+    analysis_show(analysis, stale.write);
+    SAY_WHY(analysis,
+            "request %u replaced %s after the read of request %u, but request %u had changed it "
+            "since that read",
+            entry_request(run, stale.write),
+            trace_resource(run, trace_entry(run, stale.write)->resource),
+            entry_request(run, stale.read),
+            entry_request(run, stale.other));
 }
 
 /* A lost update makes no total too large, and destroys no row from before the run. */
@@ -129,47 +169,96 @@ bool audit_rests_on_stale_read(const struct analysis *analysis)
 {
     const bool may_be_undone =
         analysis->finding->record == 0 &&
-        !IS_ONE_OF(audit_step(analysis), STEP_COUNTED_TWICE, STEP_EARLIER_ROW);
-    return may_be_undone && analysis_is_of_worker(analysis) &&
+        !IS_ONE_OF(analysis->audit.step, STEP_COUNTED_TWICE, STEP_EARLIER_ROW);
+    return may_be_undone && analysis->is_worker &&
            history_stale_read(analysis->run, analysis->finding->resource, analysis->end).read != 0;
 }
 
+/* It has no trigger, since two messages at once are enough. */
 void explain_lost_update(struct analysis *analysis)
 {
-    (void)point_at_flaw(analysis);
-    history_blame_stale_read(analysis);
+    struct diagnosis *diagnosis = &analysis->diagnosis;
+    const struct history_stale_read stale =
+        history_stale_read(analysis->run, analysis->finding->resource, analysis->end);
+    analysis_point_at(analysis, stale.read);
+    tell_stale_read(analysis, stale);
+    diagnosis->other_request = entry_sent_at(analysis->run, stale.write);
+    diagnosis->other_role = "write";
+    analysis_add(analysis, history_call_of(analysis->run, diagnosis->other_request));
 }
+
+static void add_stale_read(struct analysis *analysis)
+{
+    const uint32_t resource = trace_entry(analysis->run, analysis->end - 1)->resource;
+    const struct history_stale_read stale =
+        history_stale_read(analysis->run, resource, resource == 0 ? 0 : analysis->end);
+    if (stale.read != 0) {
+        tell_stale_read(analysis, stale);
+        analysis->diagnosis.other_request = entry_sent_at(analysis->run, stale.read);
+        analysis->diagnosis.other_role = "stale read";
+    }
+}
+
+/* --- others ------------------------------------------------------------------------------------ */
 
 bool audit_copies_aborted_input(const struct analysis *analysis)
 {
-    return analysis->diagnosis.class == FINDING_DUPLICATE && analysis->finding->record != 0 &&
+    return analysis->diagnosis.class == FINDING_DUPLICATE &&
            duplicate_is_of_aborted_input(analysis, analysis->end - 1);
 }
 
 void explain_audited_aborted_input(struct analysis *analysis)
 {
-    (void)point_at_flaw(analysis);
-    analysis_settle(analysis, analysis->diagnosis.position);
+    analysis_settle(analysis, analysis->end - 1);
+    analysis->diagnosis.triggers = triggers_of(&analysis->audit);
+}
+
+/* A process can have changed the message only if it sent that twice itself. Two results of one message may also
+ * disagree if it was stored twice, and the value is then no clue to a mistake. */
+static void explain_wrong_value(struct analysis *analysis)
+{
+    struct diagnosis *diagnosis = &analysis->diagnosis;
+    const uint32_t *writes = analysis->tracking.writes;
+    const struct judge_log *all = &analysis->run->transcript_or_null->violations;
+    const bool is_duplicated =
+        cause_find_violation(all, FINDING_DUPLICATE, diagnosis->record, 0) < all->count;
+    if (is_duplicated && is_found(analysis->audit.redelivery)) {
+        diagnosis->premises |= NEEDS(REDELIVERED);
+        SAY_WHY(analysis,
+                "this {record} was also delivered and stored twice, so fix that duplicate first");
+    } else if (entry_has_operator_of(analysis->run, writes[0], writes[1])) {
+        diagnosis->remedy = REMEDY_UNCHANGED_MESSAGE;
+    }
+}
+
+static void explain_reread(struct analysis *analysis)
+{
+    const struct traced_run *run = analysis->run;
+    const uint32_t reread = history_released_redelivery(run, analysis->end);
+    const record_id record = trace_entry(run, reread)->record;
+    if (entry_is(entry_at(run, trace_release_of(run, record)), HOST_ACKNOWLEDGED, FEED_COMMITTED)) {
+        analysis_show(analysis, trace_release_of(run, record));
+        analysis_settle(analysis, reread);
+        SAY_WHY(analysis,
+                "after a restart, it read message %u again, although the group's committed offset "
+                "was beyond that",
+                record);
+    }
 }
 
 void explain_audit(struct analysis *analysis)
 {
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    const struct last_events before = point_at_flaw(analysis);
-    if (diagnosis->step == STEP_EARLIER_ROW) {
-        analysis_show(analysis, before.failure > before.restart ? before.failure : before.restart);
-        analysis_show(analysis, diagnosis->position);
-    } else if (analysis->finding->record == 0) {
-        explain_total(analysis, before);
-    } else if (diagnosis->step == STEP_PARTLY_STORED) {
-        analysis_point_at(analysis, before.release); /* A special case may find the write. */
-    } else if (diagnosis->step == STEP_OVERWRITTEN) {
-        diagnosis->remedy = REMEDY_DISTINCT_KEYS;
-    } else if (diagnosis->step == STEP_WRONG_VALUE) {
-        diagnosis->remedy = REMEDY_UNCHANGED_MESSAGE;
-        history_add_stale_read(analysis);
-    } else if (diagnosis->step == STEP_STALE_VERSION) {
-        history_add_stale_read(analysis);
+    const enum step_kind step = analysis->audit.step;
+    if (analysis->finding->record == 0) {
+        if (step == STEP_COUNTED_TWICE && analysis->is_worker) {
+            explain_reread(analysis);
+        }
+        return;
     }
-    diagnosis->chain.has[diagnosis->position] = true;
+    if (IS_ONE_OF(step, STEP_WRONG_VALUE, STEP_STALE_VERSION) && analysis->is_worker) {
+        add_stale_read(analysis);
+    }
+    if (step == STEP_WRONG_VALUE) {
+        explain_wrong_value(analysis);
+    }
 }

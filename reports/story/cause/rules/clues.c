@@ -1,35 +1,14 @@
 /* Clues that the tracking of a record does not have: the sink's log, an odd record, equal or nearly equal
  * records, and faults that belong to none of its requests. */
 #include "reports/story/cause/rules/rules.h"
-#include "reports/story/facts/worker_steps.h"
-#include "reports/story/journal/log_lines.h"
 #include "scenarios/read/contracts/odd_records.h"
-#include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/feed_plan.h"
-
-#include <inttypes.h>
-#include <string.h>
-
-/* Where the call that was given the row ends, or hears a response that a warning may then be about. */
-static uint32_t end_of_write(const struct analysis *analysis)
-{
-    const struct journal_entry *handed = trace_entry(analysis->run, analysis->location.handed);
-    for (uint32_t at = analysis->location.handed; at < analysis->end; at++) {
-        const struct journal_entry *entry = trace_entry(analysis->run, at);
-        if (trace_is_error(analysis->run, at) ||
-            (entry->kind == HOST_ACCEPTED && entry->record == handed->record)) {
-            return at;
-        }
-    }
-    return analysis->location.handed;
-}
 
 /* Whether the sink also logs such a warning while it is only given rows that it does send. */
 static bool is_routine(const struct traced_run *run, const char *warning)
 {
     const struct transcript *transcript = run->transcript_or_null;
-    bool *is_sent =
-        text_memory(run->texts, (size_t)transcript->log->record_count + 1, sizeof(bool));
+    bool *is_sent = record_flags(run);
     for (uint32_t at = 0; at < run->world->journal->count; at++) {
         const struct printed_message *message = trace_message(run, at);
         for (uint32_t k = 0; k < message->record_count; k++) {
@@ -57,35 +36,16 @@ static bool is_routine(const struct traced_run *run, const char *warning)
 }
 
 /* The first warning between two entries that is about a row, or else the last; NULL if there is none. */
-static const char *
-warning_between(const struct transcript *transcript, uint32_t first, uint32_t last)
+static const char *warning_between(const struct traced_run *run, uint32_t first, uint32_t last)
 {
     const char *found = NULL;
-    for (uint32_t i = 0; i < transcript->warning_count; i++) {
-        const struct transcript_warning *warning = &transcript->warnings[i];
+    for (uint32_t i = 0; i < run->transcript_or_null->warning_count; i++) {
+        const struct transcript_warning *warning = &run->transcript_or_null->warnings[i];
         if (warning->position > first && warning->position <= last) {
-            found = warning->text;
-            if (log_is_about_row(found)) {
-                break;
-            }
+            found = found != NULL && log_is_about_row(found) ? found : warning->text;
         }
     }
     return found;
-}
-
-static uint32_t end_of_instant(const struct analysis *analysis, uint32_t position)
-{
-    uint32_t at = position;
-    while (at < analysis->end &&
-           trace_entry(analysis->run, at)->time == trace_entry(analysis->run, position)->time) {
-        at++;
-    }
-    return at;
-}
-
-static bool has_log(const struct analysis *analysis)
-{
-    return analysis->run->transcript_or_null != NULL && analysis->location.handed != 0;
 }
 
 static bool was_never_sent(const struct analysis *analysis)
@@ -94,12 +54,18 @@ static bool was_never_sent(const struct analysis *analysis)
            analysis->tracking.last_write == 0;
 }
 
-/* What the sink logged while it was given the record, unless it always does; or NULL. */
+/* What the sink logged while it was given the record, unless it always does; or NULL. A warning after an error may be
+ * about that error. */
 static const char *warning_of_write(const struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
-    const char *warning =
-        warning_between(run->transcript_or_null, analysis->location.handed, end_of_write(analysis));
+    const uint32_t handed = analysis->location.handed;
+    const record_id record = analysis->diagnosis.record;
+    const uint32_t accepted =
+        FIRST(run, handed, analysis->end, .kind = HOST_ACCEPTED, .record = record);
+    const uint32_t error = FIRST(run, handed, analysis->end, .test = trace_is_error);
+    const uint32_t end = accepted < error ? accepted : error;
+    const char *warning = is_found(end) ? warning_between(run, handed, end) : NULL;
     return warning == NULL || is_routine(run, warning) ? NULL : warning;
 }
 
@@ -107,25 +73,17 @@ static const char *warning_of_write(const struct analysis *analysis)
  * them only if it speaks of a row, so that one which a library logs at its first use changes no id. */
 bool clues_warn_of_record(const struct analysis *analysis)
 {
-    const bool blames_memory = IS_ONE_OF(analysis->general_step,
-                                         STEP_NOT_FLUSHED,
-                                         STEP_NEVER_SENT,
-                                         STEP_NO_COMMITTABLE,
-                                         STEP_NOT_RESTORED,
-                                         STEP_UNDETERMINED);
-    if (!blames_memory || !has_log(analysis) || !was_never_sent(analysis)) {
-        return false;
-    }
-    const char *warning = warning_of_write(analysis);
+    const struct tracking *row = &analysis->tracking;
+    const bool is_with_committer =
+        analysis->loss.awaits_committer && (row->commit.call != 0 || row->committable != 0);
+    const char *warning =
+        was_never_sent(analysis) && !is_with_committer ? warning_of_write(analysis) : NULL;
     return warning != NULL && log_is_about_row(warning);
 }
 
 void explain_logged_drop(struct analysis *analysis)
 {
-    analysis_point_at(analysis, analysis->location.handed);
     analysis->diagnosis.triggers = TRIGGER_NONE;
-    analysis->diagnosis.circumstances = 0;
-    analysis->diagnosis.why_or_null = NULL;
 }
 
 /* Add what the sink logged about a missing record. */
@@ -133,24 +91,17 @@ void clues_add_warning(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
     struct diagnosis *diagnosis = &analysis->diagnosis;
-    if (!has_log(analysis)) {
-        return;
-    }
-    if (!was_never_sent(analysis)) {
-        const uint32_t error = analysis->location.error != 0 ? analysis->location.error
-                               : diagnosis->step == STEP_FAILED_JOB_IGNORED ? diagnosis->position
-                                                                            : 0;
-        diagnosis->logged_or_null =
-            error == 0
-                ? NULL
-                : warning_between(run->transcript_or_null, error, end_of_instant(analysis, error));
-        return;
-    }
-    diagnosis->logged_or_null = warning_of_write(analysis);
-    if (diagnosis->step == STEP_NOT_FLUSHED && diagnosis->why_or_null == NULL &&
+    const uint32_t error = analysis->location.error != 0                ? analysis->location.error
+                           : diagnosis->step == STEP_FAILED_JOB_IGNORED ? diagnosis->position
+                                                                        : 0;
+    const char *warning = was_never_sent(analysis) ? warning_of_write(analysis)
+                          : error != 0 ? warning_between(run, error, search_next_moment(run, error))
+                                       : NULL;
+    analysis_add_logged(analysis, (struct log_error){.line_or_null = warning});
+    if (was_never_sent(analysis) && diagnosis->step == STEP_NOT_FLUSHED &&
         run->world->kind_counts[HOST_CALL] > 0) {
-        diagnosis->why_or_null = phrase(
-            run,
+        SAY_WHY(
+            analysis,
             "this run cannot tell whether the {record} was left in a buffer, or %s had dropped it",
             analysis->tracking.pre_commit != 0 ? "put" : "write");
     }
@@ -161,16 +112,13 @@ uint32_t clues_count_equal(const struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
     const uint8_t readers = analysis->finding->reader_class;
-    if (analysis->topic != TOPIC_LOSS || !run->transcript_or_null->log->equal_payloads) {
-        return 0;
-    }
+    const uint32_t end = run->transcript_or_null->log->equal_payloads ? analysis->end : 0;
     uint32_t stored = 0;
-    for (uint32_t at = 0; at < analysis->end; at++) {
+    for (uint32_t at = 0; at < end; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
         const bool is_effect =
             readers == 0 ? entry_stores(entry) : entry_is(entry, WORLD_VISIBLE, readers);
-        stored +=
-            is_effect && chain_are_equal(run, entry->record, analysis->diagnosis.record) ? 1 : 0;
+        stored += is_effect && chain_are_equal(run, entry->record, analysis->diagnosis.record);
     }
     return stored;
 }
@@ -181,32 +129,27 @@ void explain_equal_records(struct analysis *analysis)
     const struct traced_run *run = analysis->run;
     struct diagnosis *diagnosis = &analysis->diagnosis;
     const uint32_t stored = clues_count_equal(analysis);
-    bool *is_read = text_memory(
-        run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof(bool));
+    bool *is_read = record_flags(run);
     uint32_t read = 0;
     uint32_t unmatched = NO_POSITION;
-    for (uint32_t at = 0; at < analysis->end; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (entry->kind == HOST_RECORD && chain_are_equal(run, entry->record, diagnosis->record)) {
+    FOR_EACH (at, run, 0, analysis->end, .kind = HOST_RECORD) {
+        const record_id record = trace_entry(run, at)->record;
+        if (chain_are_equal(run, record, diagnosis->record)) {
             diagnosis->chain.has[at] = true;
-            read += is_read[entry->record] ? 0 : 1;
-            unmatched = read == stored + 1 && !is_read[entry->record] ? at : unmatched;
-            is_read[entry->record] = true;
+            unmatched = !is_read[record] && read++ == stored ? at : unmatched;
+            is_read[record] = true;
         }
     }
     if (unmatched != NO_POSITION) {
         diagnosis->position = unmatched;
         diagnosis->record = trace_entry(run, unmatched)->record;
         diagnosis->chain_of = phrase(run, "the equal {records}");
-        analysis_say(analysis,
-                     phrase(run,
-                            "data loss: %" PRIu32
-                            " {records} with the same value were read, but only %" PRIu32
-                            " reached the destination; in the order of reading, {record} %" PRIu32
-                            " is the first without a write",
-                            read,
-                            stored,
-                            diagnosis->record));
+        SAY(analysis,
+            "data loss: %u {records} with the same value were read, but only %u reached the "
+            "destination; in the order of reading, {record} %u is the first without a write",
+            read,
+            stored,
+            diagnosis->record);
     }
 }
 
@@ -215,23 +158,16 @@ void explain_equal_records(struct analysis *analysis)
 /* A condition or a nearly equal key may have kept the record out. */
 static void advise_on_identity(struct analysis *analysis)
 {
-    const struct traced_run *run = analysis->run;
     struct diagnosis *diagnosis = &analysis->diagnosis;
-    const struct feed *feed = feed_of(run->world);
-    const bool may_be_mistaken = IS_ONE_OF(diagnosis->step,
-                                           STEP_OVERWRITTEN,
-                                           STEP_CONFLICT_IGNORED,
-                                           STEP_NOT_STORED,
-                                           STEP_ACKNOWLEDGED_UNSENT,
-                                           STEP_TAKEN_FOR_DONE,
-                                           STEP_PARTLY_STORED);
-    if (diagnosis->class != FINDING_LOSS || !may_be_mistaken) {
-        return;
-    }
-    if (feed != NULL && feed_plan(feed)->has_near_keys) {
-        diagnosis->remedy = REMEDY_EACH_ID_IN_KEY;
-    } else if (diagnosis->step == STEP_NOT_STORED && diagnosis->request != NO_POSITION &&
-               trace_is_call(run, diagnosis->request, "CheckAndMutateRow")) {
+    const enum step_kind step = diagnosis->step;
+    const bool is_refused =
+        IS_ONE_OF(step, STEP_OVERWRITTEN, STEP_CONFLICT_IGNORED, STEP_NOT_STORED);
+    const bool is_skipped =
+        IS_ONE_OF(step, STEP_ACKNOWLEDGED_UNSENT, STEP_TAKEN_FOR_DONE, STEP_PARTLY_STORED);
+    if (analysis->is_worker && feed_plan(feed_of(analysis->run->world))->has_near_keys) {
+        diagnosis->remedy = is_refused || is_skipped ? REMEDY_EACH_ID_IN_KEY : diagnosis->remedy;
+    } else if (step == STEP_NOT_STORED &&
+               words_equal(entry_method(analysis->run, diagnosis->request), "CheckAndMutateRow")) {
         diagnosis->remedy = REMEDY_OWN_MARKER;
     }
 }
@@ -240,27 +176,19 @@ static void advise_on_identity(struct analysis *analysis)
 static void name_odd_record(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    const bool is_unsent = IS_ONE_OF(diagnosis->step, STEP_NOT_FLUSHED, STEP_NEVER_SENT) &&
+    const record_id record = analysis->diagnosis.record;
+    const bool is_unsent = IS_ONE_OF(analysis->diagnosis.step, STEP_NOT_FLUSHED, STEP_NEVER_SENT) &&
                            analysis->tracking.last_write == 0;
-    if (!is_unsent || run->world->kind_counts[HOST_INJECTED] > 0 ||
-        run->transcript_or_null == NULL) {
+    if (!is_unsent || record == 0 || run->world->kind_counts[HOST_INJECTED] > 0) {
         return;
     }
-    const struct source_log *log = run->transcript_or_null->log;
-    if (diagnosis->record == 0 || diagnosis->record > log->record_count) {
-        return;
-    }
-    const struct source_record *lost = &log->records[diagnosis->record - 1];
-    const bool has_previous = lost > log->records && lost[-1].record.split == lost->record.split;
-    const struct source_record *odd = lost->oddity == ODD_NONE && has_previous ? lost - 1 : lost;
-    if (odd->oddity != ODD_NONE) {
-        diagnosis->why_or_null = text_format(run->texts,
-                                             "%s has %s",
-                                             odd == lost ? phrase(run, "this {record}")
-                                                         : phrase(run, "the {record} before it"),
-                                             oddity_words((enum oddity)odd->oddity));
-        diagnosis->remedy = REMEDY_NEVER_SENT;
+    const struct source_record *lost = record_at(run, record);
+    const bool has_previous = record > 1 && lost[-1].record.split == lost->record.split;
+    if (lost->oddity != ODD_NONE) {
+        SAY_WHY(analysis, "this {record} has %s", oddity_words((enum oddity)lost->oddity));
+    } else if (has_previous && lost[-1].oddity != ODD_NONE) {
+        SAY_WHY(
+            analysis, "the {record} before it has %s", oddity_words((enum oddity)lost[-1].oddity));
     }
 }
 
@@ -269,41 +197,33 @@ static void add_local_failure(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
     struct diagnosis *diagnosis = &analysis->diagnosis;
-    for (uint32_t at = analysis->end; at-- > analysis->location.handed;) {
-        if (!entry_is(trace_entry(run, at), HOST_INJECTED, FAULT_MEMORY)) {
-            continue;
-        }
-        const bool was_dropped = diagnosis->class == FINDING_LOSS &&
-                                 analysis->location.place == PLACE_MEMORY &&
-                                 entry_has_operator_of(run, at, analysis->location.handed);
-        diagnosis->chain.has[at] = true;
-        if (was_dropped || diagnosis->class == FINDING_LEAK) {
-            diagnosis->triggers = TRIGGER_LOCAL_FAILURE;
-        }
-        return;
+    const uint32_t handed = analysis->location.handed;
+    const uint32_t fault = LAST(run, handed, analysis->end, EVENT(HOST_INJECTED, FAULT_MEMORY));
+    const bool was_dropped = diagnosis->class == FINDING_LOSS &&
+                             analysis->location.place == PLACE_MEMORY &&
+                             entry_has_operator_of(run, fault, handed);
+    chain_add_entry(&diagnosis->chain, fault);
+    if (is_found(fault) && (was_dropped || diagnosis->class == FINDING_LEAK)) {
+        diagnosis->triggers = TRIGGER_LOCAL_FAILURE;
     }
+}
+
+static bool fails_anything(const struct traced_run *run, uint32_t at)
+{
+    return triggers_name_failure(run, at) || analysis_is_failed_connection(run, at);
 }
 
 /* A sink may give up a record because a connection failed, or a request without records such as a look-up
  * of the table. The chain of the record has neither. */
 static void add_failure_before_giving_up(struct analysis *analysis)
 {
-    const struct traced_run *run = analysis->run;
     struct diagnosis *diagnosis = &analysis->diagnosis;
-    const uint32_t handed = analysis->location.handed;
-    if (diagnosis->step != STEP_DEAD_LETTERED || handed == 0 ||
-        strcmp(diagnosis->triggers, TRIGGER_NONE) != 0) {
-        return;
-    }
-    for (uint32_t at = diagnosis->position; at-- > handed;) {
-        const bool has_failed = entry_ends_request(trace_entry(run, at))
-                                    ? strcmp(triggers_of_response(run, at), TRIGGER_NONE) != 0
-                                    : analysis_is_failed_connection(run, at);
-        if (has_failed && entry_has_operator_of(run, at, handed)) {
-            diagnosis->chain.has[at] = true;
-            diagnosis->triggers = TRIGGER_FAILED_REQUEST;
-            return;
-        }
+    const uint32_t handed = diagnosis->handed;
+    if (diagnosis->step == STEP_DEAD_LETTERED && strcmp(diagnosis->triggers, TRIGGER_NONE) == 0) {
+        const uint32_t failure =
+            LAST(analysis->run, handed, diagnosis->position, .by = handed, .test = fails_anything);
+        chain_add_entry(&diagnosis->chain, failure);
+        diagnosis->triggers = is_found(failure) ? TRIGGER_FAILED_REQUEST : TRIGGER_NONE;
     }
 }
 
@@ -311,37 +231,33 @@ static void add_failure_before_giving_up(struct analysis *analysis)
 static void show_suspension(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    const uint32_t request = diagnosis->request;
-    for (uint32_t at = 0; request != NO_POSITION && at < diagnosis->position; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        const bool suspends = worker_steps_is_held_write(entry) && entry->b == FEED_SIGSTOP;
-        if (!suspends || entry->lane != trace_entry(run, request)->lane) {
+    const uint32_t request = analysis->diagnosis.request;
+    FOR_EACH (at, run, 0, analysis->diagnosis.position, .test = history_holds_write) {
+        if (trace_entry(run, at)->b != FEED_SIGSTOP ||
+            trace_entry(run, at)->lane != trace_entry(run, request)->lane) {
             continue;
         }
         analysis_show(analysis, at);
         analysis_show(analysis, request);
-        if (diagnosis->why_or_null == NULL && at < request &&
+        if (analysis->diagnosis.why_or_null == NULL && at < request &&
             entry_has_operator_of(run, at, request)) {
-            diagnosis->why_or_null =
-                text_format(run->texts,
-                            "%s had been suspended, and sent request %" PRIu32 " afterwards",
-                            trace_lane(run, request),
-                            trace_entry(run, request)->request);
+            SAY_WHY(analysis,
+                    "%s had been suspended, and sent request %u afterwards",
+                    trace_lane(run, request),
+                    entry_request(run, request));
         }
     }
 }
 
 void clues_add_details(struct analysis *analysis)
 {
-    const struct traced_run *run = analysis->run;
-    job_add_details(analysis);
-    advise_on_identity(analysis);
+    if (analysis->diagnosis.class == FINDING_LOSS) {
+        advise_on_identity(analysis);
+    }
     name_odd_record(analysis);
     add_local_failure(analysis);
     add_failure_before_giving_up(analysis);
-    if (engine_descriptor_of_run(run->world)->fetches_input && run->transcript_or_null != NULL &&
-        analysis->diagnosis.position < run->world->journal->count) {
+    if ((analysis->is_worker || analysis->is_job) && is_found(analysis->diagnosis.request)) {
         show_suspension(analysis);
     }
 }

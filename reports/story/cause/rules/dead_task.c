@@ -3,78 +3,71 @@
 #include "models/wire/served.h"
 #include "reports/story/cause/rules/rules.h"
 #include "reports/story/journal/stack_trace.h"
-#include "sim/core/link/failure.h"
 
-#include <string.h>
+/* What the task may have died of. */
+struct death {
+    const struct traced_run *run;
+    uint32_t at;
+    struct bytes exception;
+    const struct failure *failure_or_null; /* This is the last one that was injected. */
+    uint32_t failed;                       /* It hit the request that was sent here. */
+    uint32_t error;                        /* This is the last one that the task did not retry. */
+};
 
-/* Whether a request had been waiting for its response for a while when its operator failed. */
-static bool is_overdue(const struct traced_run *run, uint32_t issued, uint32_t failure)
+/* Whether a request had been sent a while before the death. */
+static bool is_old(const struct death *death, uint32_t issued)
 {
-    const struct journal_entry *request = trace_entry(run, issued);
-    return trace_entry(run, failure)->time - request->time >= SECONDS(1) &&
-           trace_find(run, WIRE_ANSWERED, request->request, failure) == NO_POSITION;
+    return trace_entry(death->run, death->at)->time - trace_entry(death->run, issued)->time >=
+           SECONDS(1);
 }
 
-/* The request that the operator gave up as it failed, or else its last one if that had no response; or
- * NO_POSITION. */
-static uint32_t unanswered_before(const struct traced_run *run, uint32_t failure)
+static bool is_overdue(const struct death *death, uint32_t issued)
 {
-    for (uint32_t at = failure; at-- > 0;) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (entry->kind == WIRE_CANCELLED && entry->time == trace_entry(run, failure)->time &&
-            trace_is_same_operator(entry, trace_entry(run, failure))) {
-            const uint32_t sent = trace_find(run, WIRE_ISSUED, entry->request, at);
-            if (sent != NO_POSITION && entry->time - trace_entry(run, sent)->time >= SECONDS(1)) {
-                return sent;
-            }
-        }
-        if (entry_is_request_by(run, at, failure)) {
-            return is_overdue(run, at, failure) ? at : NO_POSITION;
+    return is_old(death, issued) && !is_found(trace_response(death->run, issued, death->at));
+}
+
+/* The request that the task gave up as it failed, or else its last one if that had no response. */
+static uint32_t find_unanswered(const struct death *death)
+{
+    const struct traced_run *run = death->run;
+    const uint32_t last = LAST(run, 0, death->at, .kind = WIRE_ISSUED, .by = death->at);
+    FOR_EACH_BACK (at, run, last, death->at, .kind = WIRE_CANCELLED, .by = death->at) {
+        if (trace_entry(run, at)->time == trace_entry(run, death->at)->time &&
+            is_old(death, entry_sent_at(run, at))) {
+            return entry_sent_at(run, at);
         }
     }
-    return NO_POSITION;
+    return is_found(last) && is_overdue(death, last) ? last : NO_POSITION;
 }
 
 /* Whether the sender of a request made the same call for the same row or resource again, after its end. */
-static bool is_retried(const struct analysis *analysis, uint32_t issued)
+static bool is_retried(const struct death *death, uint32_t issued)
 {
-    const struct traced_run *run = analysis->run;
+    const struct traced_run *run = death->run;
     const struct printed_message *first = trace_message(run, issued);
-    bool has_ended = false;
-    for (uint32_t at = issued + 1; at < analysis->end; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        const struct printed_message *next = trace_message(run, at);
-        has_ended |=
-            entry->request == trace_entry(run, issued)->request && entry_ends_request(entry);
-        const bool is_same_call =
-            has_ended && entry_is_request_by(run, at, issued) && next->method == first->method;
-        if (is_same_call && (first->record_count > 0 ? chain_is_sent_at(run, at, first->records[0])
-                                                     : strcmp(first->text, next->text) == 0)) {
-            return true;
-        }
+    const uint32_t end =
+        FIRST(run, issued, death->at, ANY_REQUEST_END, .request = entry_request(run, issued));
+    bool is = false;
+    FOR_EACH (at, run, end, death->at, .kind = WIRE_ISSUED, .by = issued) {
+        is |= trace_message(run, at)->method == first->method &&
+              (first->record_count > 0 ? chain_is_sent_at(run, at, first->records[0])
+                                       : strcmp(first->text, trace_message(run, at)->text) == 0);
     }
-    return false;
+    return is;
 }
 
-/* The last error that the task got and did not retry, or NO_POSITION. A task expects some errors of
- * requests without rows, as when it looks for its table. It has handled those if it then went on. */
-static uint32_t find_last_error(const struct analysis *analysis)
+/* A task expects some errors of requests without rows, as when it looks for its table. It has handled those if
+ * it then went on. */
+static uint32_t find_last_error(const struct death *death)
 {
-    const struct traced_run *run = analysis->run;
-    const uint32_t death = analysis->diagnosis.failure;
-    bool went_on = false;
-    for (uint32_t at = death; at-- > 0;) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (!trace_is_same_operator(entry, trace_entry(run, death))) {
-            continue;
-        }
-        went_on |= entry->kind == WIRE_ISSUED;
-        const uint32_t issued =
-            trace_is_error(run, at) ? analysis_request_of(analysis, at) : NO_POSITION;
-        const bool is_handled = went_on &&
-                                IS_ONE_OF(entry->code, PORT_NOT_FOUND, PORT_ALREADY_EXISTS) &&
-                                trace_message(run, issued)->record_count == 0;
-        if (issued != NO_POSITION && !is_handled && !is_retried(analysis, issued)) {
+    const struct traced_run *run = death->run;
+    const uint32_t last_request = LAST(run, 0, death->at, .kind = WIRE_ISSUED, .by = death->at);
+    FOR_EACH_BACK (at, run, 0, death->at, .by = death->at, .test = trace_is_error) {
+        const uint32_t issued = entry_sent_at(run, at);
+        const bool is_handled =
+            at < last_request && trace_message(run, issued)->record_count == 0 &&
+            IS_ONE_OF(trace_entry(run, at)->code, PORT_NOT_FOUND, PORT_ALREADY_EXISTS);
+        if (!is_handled && !is_retried(death, issued)) {
             return at;
         }
     }
@@ -82,165 +75,129 @@ static uint32_t find_last_error(const struct analysis *analysis)
 }
 
 /* A background thread can time out long before the task throws, while other threads go on. Returns the
- * task's last request that got no response, or NO_POSITION. */
-static uint32_t find_timed_out(const struct analysis *analysis, bool may_be_retried)
+ * task's last request that got no response. */
+static uint32_t find_timed_out(const struct death *death, bool may_be_retried)
 {
-    const struct traced_run *run = analysis->run;
-    const uint32_t death = analysis->diagnosis.failure;
-    for (uint32_t at = death; at-- > 0;) {
-        const bool has_timed_out =
-            entry_is_request_by(run, at, death) && is_overdue(run, at, death);
-        if (has_timed_out && (may_be_retried || !is_retried(analysis, at))) {
+    FOR_EACH_BACK (at, death->run, 0, death->at, .kind = WIRE_ISSUED, .by = death->at) {
+        if (is_overdue(death, at) && (may_be_retried || !is_retried(death, at))) {
             return at;
         }
     }
     return NO_POSITION;
 }
 
-static uint32_t find_injection(const struct traced_run *run, uint32_t death)
+static bool injects_failure(const struct traced_run *run, uint32_t at)
 {
-    for (uint32_t at = death; at-- > 0;) {
-        if (failure_met(run->world, trace_entry(run, at)) != NULL) {
-            return at;
-        }
-    }
-    return NO_POSITION;
+    return failure_met(run->world, trace_entry(run, at)) != NULL;
 }
 
 /* Whether the exception has a status, by its name or by its number in HTTP. */
-static bool is_quoted(const struct analysis *analysis, uint8_t code, uint32_t number)
+static bool is_quoted(const struct death *death, uint8_t code, uint32_t number)
 {
-    const struct traced_run *run = analysis->run;
-    const struct bytes exception =
-        transcript_at(run->transcript_or_null, analysis->diagnosis.failure)->data;
+    struct text_pool *texts = death->run->texts;
     number = number != 0 ? number : service_http_status((enum port_code)code);
     return code != PORT_OK &&
-           (stack_trace_mentions(run->texts, exception, port_code_name(code)) ||
-            stack_trace_mentions(
-                run->texts, exception, text_format(run->texts, "%u", (unsigned)number)));
+           (stack_trace_mentions(texts, death->exception, port_code_name(code)) ||
+            stack_trace_mentions(texts, death->exception, text_format(texts, "%u", number)));
 }
 
-/* False if the injected failure does not explain the death. */
-static bool blame_injection(struct analysis *analysis, uint32_t error)
+static bool is_of_injection(const struct death *death, const struct failure *failure)
 {
-    const struct traced_run *run = analysis->run;
-    const uint32_t injected = find_injection(run, analysis->diagnosis.failure);
-    if (injected == NO_POSITION) {
-        return false;
+    const struct traced_run *run = death->run;
+    const bool has_other_error = is_found(death->error) &&
+                                 entry_sent_at(run, death->error) != death->failed &&
+                                 is_quoted(death, trace_entry(run, death->error)->code, 0);
+    if (!is_found(death->failed)) {
+        return !has_other_error;
     }
-    const struct journal_entry *entry = trace_entry(run, injected);
-    const struct failure *failure = failure_met(run->world, entry);
-    const uint32_t issued = entry->request == 0
-                                ? NO_POSITION
-                                : trace_find(run, WIRE_ISSUED, entry->request, analysis->end);
-    const bool has_other_error = error != NO_POSITION &&
-                                 trace_entry(run, error)->request != entry->request &&
-                                 is_quoted(analysis, trace_entry(run, error)->code, 0);
-    bool is_cause = !has_other_error;
-    if (issued != NO_POSITION) {
-        /* Two threads may send equal requests without rows, so the second need not be a retry. */
-        const bool may_be_of_other_thread = !has_other_error && failure->shape != SHAPE_STATUS &&
-                                            trace_message(run, issued)->record_count == 0;
-        const bool is_left_failed =
-            entry_has_operator_of(run, issued, analysis->diagnosis.failure) &&
-            (may_be_of_other_thread || !is_retried(analysis, issued));
-        is_cause = is_left_failed || is_quoted(analysis, failure->code, failure->number);
-    }
-    if (is_cause) {
-        analysis->diagnosis.request = issued;
-        analysis->diagnosis.triggers = triggers_of_failure(failure);
-    } else {
-        analysis->diagnosis.why_or_null =
-            text_format(run->texts,
-                        "%s was injected earlier, but the exception is not that of its request",
-                        failure->name);
-    }
-    return is_cause;
+    /* Two threads may send equal requests without rows, so the second need not be a retry. */
+    const bool may_be_of_other_thread = !has_other_error && failure->shape != SHAPE_STATUS &&
+                                        trace_message(run, death->failed)->record_count == 0;
+    const bool is_left_failed = entry_has_operator_of(run, death->failed, death->at) &&
+                                (may_be_of_other_thread || !is_retried(death, death->failed));
+    return is_left_failed || is_quoted(death, failure->code, failure->number);
 }
 
 /* Whether the task sent nothing after this request but the same call again. */
-static bool ends_with_retry(const struct analysis *analysis, uint32_t issued)
+static bool ends_with_retry(const struct death *death, uint32_t issued)
 {
-    const struct traced_run *run = analysis->run;
-    const uint32_t death = analysis->diagnosis.failure;
-    uint32_t count = 0;
-    bool is_retry = false;
-    for (uint32_t at = issued + 1; at < death; at++) {
-        if (entry_is_request_by(run, at, death)) {
-            count++;
-            is_retry = trace_message(run, at)->method == trace_message(run, issued)->method;
-        }
-    }
-    return count == 1 && is_retry && is_retried(analysis, issued);
+    const struct traced_run *run = death->run;
+    const uint32_t last = LAST(run, 0, death->at, .kind = WIRE_ISSUED, .by = death->at);
+    return COUNT(run, issued + 1, death->at, .kind = WIRE_ISSUED, .by = death->at) == 1 &&
+           trace_message(run, last)->method == trace_message(run, issued)->method &&
+           is_retried(death, issued);
 }
 
-/* A task can die of a failure although the request was sent again: the retry finds its work done, or it was
- * another thread's. Returns what the task died after, or NULL. */
-static const char *blame_retried(struct analysis *analysis, struct bytes exception)
-{
-    const struct traced_run *run = analysis->run;
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    const uint32_t injected = find_injection(run, diagnosis->failure);
-    const struct journal_entry *entry = injected == NO_POSITION ? NULL : trace_entry(run, injected);
-    const uint32_t failed = entry == NULL || entry->request == 0
-                                ? NO_POSITION
-                                : trace_find(run, WIRE_ISSUED, entry->request, analysis->end);
-    const uint32_t slow = find_timed_out(analysis, true);
-    const bool is_injected = failed != NO_POSITION && ends_with_retry(analysis, failed);
-    const bool is_slow = slow != NO_POSITION && (stack_trace_is_timeout(run->texts, exception) ||
-                                                 ends_with_retry(analysis, slow));
-    if (!is_injected && !is_slow) {
-        return NULL;
-    }
-    diagnosis->request = is_injected ? failed : slow;
-    diagnosis->why_or_null = NULL;
-    diagnosis->triggers =
-        is_injected ? triggers_of_failure(failure_met(run->world, entry)) : TRIGGER_TIMEOUT;
-    return is_injected ? "after one transient failure and its retry"
-                       : "after a request had timed out";
-}
+struct blame {
+    uint32_t request;
+    const char *triggers;
+    const char *words;
+    bool is_of_injection;
+};
 
-/* Returns what the task died after. */
-static const char *blame(struct analysis *analysis)
+static struct blame blame_of(const struct death *death)
 {
-    const struct traced_run *run = analysis->run;
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    const uint32_t error = find_last_error(analysis);
-    if (blame_injection(analysis, error)) {
-        return "after one transient failure";
+    const struct traced_run *run = death->run;
+    const struct failure *failure = death->failure_or_null;
+    if (failure != NULL && is_of_injection(death, failure)) {
+        return (struct blame){
+            death->failed, triggers_of_failure(failure), "after one transient failure", true};
     }
-    if (error != NO_POSITION) {
-        diagnosis->request = analysis_request_of(analysis, error);
-        diagnosis->triggers = triggers_of_response(run, error);
-        return "after an error that the service returned by its own rules";
+    if (is_found(death->error)) {
+        return (struct blame){entry_sent_at(run, death->error),
+                              triggers_of_response(run, death->error),
+                              "after an error that the service returned by its own rules",
+                              false};
     }
-    const struct bytes exception = transcript_at(run->transcript_or_null, diagnosis->failure)->data;
-    const char *type = stack_trace_read(run->texts, exception).type;
-    diagnosis->request = unanswered_before(run, diagnosis->failure);
-    if (diagnosis->request == NO_POSITION && stack_trace_is_timeout(run->texts, exception)) {
-        diagnosis->request = find_timed_out(analysis, false);
+    const bool is_timeout = stack_trace_is_timeout(run->texts, death->exception);
+    uint32_t slow = find_unanswered(death);
+    slow = !is_found(slow) && is_timeout ? find_timed_out(death, false) : slow;
+    if (is_found(slow)) {
+        return (struct blame){slow, TRIGGER_TIMEOUT, "while it waited for a slow response", false};
     }
-    if (diagnosis->request != NO_POSITION) {
-        diagnosis->triggers = TRIGGER_TIMEOUT;
-        return "while it waited for a slow response";
+    /* It can die although the request was sent again: the retry finds its work done, or it was another thread's. */
+    if (failure != NULL && is_found(death->failed) && ends_with_retry(death, death->failed)) {
+        const char *words = "after one transient failure and its retry";
+        return (struct blame){death->failed, triggers_of_failure(failure), words, true};
     }
-    if (triggers_are_valid(bytes_of_text(type))) {
-        diagnosis->triggers = text_format(run->texts, TRIGGER_EXCEPTION "%s", type);
+    slow = find_timed_out(death, true);
+    if (is_found(slow) && (is_timeout || ends_with_retry(death, slow))) {
+        return (struct blame){slow, TRIGGER_TIMEOUT, "after a request had timed out", true};
     }
-    const char *words = blame_retried(analysis, exception);
-    return words != NULL ? words : "of an exception that no failed request explains";
+    const char *type = stack_trace_read(run->texts, death->exception).type;
+    return (struct blame){NO_POSITION,
+                          triggers_are_valid(bytes_of_text(type))
+                              ? phrase(run, TRIGGER_EXCEPTION "%s", type)
+                              : TRIGGER_NONE,
+                          "of an exception that no failed request explains",
+                          false};
 }
 
 void explain_dead_task(struct analysis *analysis)
 {
+    const struct traced_run *run = analysis->run;
     struct diagnosis *diagnosis = &analysis->diagnosis;
-    diagnosis->failure = analysis->end - 1;
-    analysis_point_at(analysis, diagnosis->failure);
-    analysis_say(analysis,
-                 text_format(analysis->run->texts,
-                             "%s: a task died %s, and Connect does not restart it",
-                             finding_class_heading(FINDING_DEAD_TASK),
-                             blame(analysis)));
-    analysis_add_request(analysis, diagnosis->request);
+    const uint32_t at = analysis->end - 1;
+    const struct journal_entry *fault = trace_entry(run, LAST(run, 0, at, .test = injects_failure));
+    struct death death = {
+        .run = run,
+        .at = at,
+        .exception = transcript_at(run->transcript_or_null, at)->data,
+        .failure_or_null = failure_met(run->world, fault),
+        .failed = trace_find(run, WIRE_ISSUED, fault->request, analysis->end),
+    };
+    death.error = find_last_error(&death);
+    const struct blame blame = blame_of(&death);
+    diagnosis->failure = diagnosis->position = at;
+    diagnosis->request = blame.request;
+    diagnosis->triggers = blame.triggers;
+    const char *heading = finding_class_heading(FINDING_DEAD_TASK);
+    SAY(analysis, "%s: a task died %s, and Connect does not restart it", heading, blame.words);
+    if (death.failure_or_null != NULL && !blame.is_of_injection) {
+        SAY_WHY(analysis,
+                "%s was injected earlier, but the exception is not that of its request",
+                death.failure_or_null->name);
+    }
+    analysis_add(analysis, diagnosis->request);
     failure_add(analysis);
 }

@@ -2,110 +2,336 @@
 #include "reports/story/cause/rules/rules.h"
 #include "reports/story/journal/stack_trace.h"
 #include "sim/core/engine/feed_plan.h"
-#include "sim/os/words.h"
-
-#include <inttypes.h>
-#include <string.h>
 
 /* A Connect task that is called this late is not blocked. Its calls are at most four minutes apart. */
 #define RECENT MINUTES(10)
 
-#define REPEATS_MIN  3u
-#define ROUNDS_SHOWN 2u
-#define LOOKUPS_MIN  100u
+#define REPEATS_MIN 3u
+#define LOOKUPS_MIN 100u
 /* librdkafka's default retry.backoff.ms, less its jitter. */
 #define KAFKA_BACKOFF_MIN MS(80)
 
-/* --- a sink or a Connect task ------------------------------------------------------------------ */
+/* --- the facts --------------------------------------------------------------------------------- */
 
-bool stall_is_hang(struct analysis *analysis)
+/* The fault that keeps a request of the present attempt waiting: the first for a worker, and else the last. With two
+ * instances of a worker, one may have been restarted alone. */
+static uint32_t find_silence(const struct analysis *analysis)
 {
-    if (analysis->topic != TOPIC_STALL) {
-        return analysis->general_step == STEP_HANG;
+    const struct traced_run *run = analysis->run;
+    const uint32_t end = analysis->end;
+    uint32_t found = 0;
+    FOR_EACH_BACK (
+        at, run, LAST(run, 0, end, .kind = HOST_JOB_STARTED), end, .kind = HOST_INJECTED) {
+        const struct failure *failure = failure_met(run->world, trace_entry(run, at));
+        const uint32_t request = entry_request(run, at);
+        if (failure == NULL || failure->shape != SHAPE_DEAD ||
+            (request != 0 && HAS(run, at, end, ANY_REQUEST_END, .request = request))) {
+            continue;
+        }
+        if (!analysis->stall.is_of_worker) {
+            return at;
+        }
+        const uint32_t issued = trace_find(run, WIRE_ISSUED, request, end);
+        bool is_running = is_found(issued);
+        FOR_EACH (start, run, issued, end, .kind = HOST_OPENED) {
+            is_running &= trace_entry(run, start)->lane != trace_entry(run, issued)->lane;
+        }
+        found = is_running ? at : found;
     }
-    return analysis->diagnosis.class == FINDING_STUCK && !failure_is_restart_loop(analysis);
+    return found;
 }
 
 /* A Connect task may still be called, and only fail to commit. Its last exception or expulsion then counts, and
  * without one its last preCommit. */
-bool stall_gather(struct analysis *analysis)
+static void gather_task(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
     struct stall_facts *stall = &analysis->stall;
-    if (!stall_is_hang(analysis)) {
-        return false;
-    }
-    const nanos now = analysis->end == 0 ? 0 : trace_entry(run, analysis->end - 1)->time;
-    const nanos since = nanos_sub(now, RECENT);
-    const uint32_t blocked = chain_open_call(run, analysis->end);
+    const uint32_t end = analysis->end;
+    const nanos since = nanos_sub(trace_entry(run, end - 1)->time, RECENT);
+    const uint32_t recent = search_time(run, since);
     /* The last call of a zombie, or of a task that has no partitions left, has no end in the journal. */
     const struct bytes stacks =
         transcript_at(run->transcript_or_null, run->world->journal->count)->data;
-    const bool may_hang = blocked != NO_POSITION && trace_entry(run, blocked)->time < since &&
+    const bool may_hang = chain_open_call(run, end) < recent &&
                           stack_trace_read(run->texts, stacks).method[0] != '\0';
-    uint32_t pre_commit = NO_POSITION;
-    stall->activity = NO_POSITION;
-    for (uint32_t at = 0; at < analysis->end; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        const uint8_t call = entry->kind == HOST_CALL && entry->time >= since ? entry->code : 0;
-        /* No fault can have expelled the task this late. */
-        const bool is_expelled =
-            entry->kind == HOST_EXPELLED && entry->time >= nanos_sub(since, 2 * RECENT);
-        if (IS_ONE_OF(call, HOST_CALL_PUT_THREW, HOST_CALL_PRE_COMMIT_THREW) ||
-            (is_expelled && !may_hang)) {
-            stall->activity = at;
+    const uint32_t thrown = LAST(
+        run, recent, end, EVENT(HOST_CALL, HOST_CALL_PUT_THREW) | CODE(HOST_CALL_PRE_COMMIT_THREW));
+    /* No fault can have expelled the task this late. */
+    const uint32_t late = search_time(run, nanos_sub(since, 2 * RECENT));
+    const uint32_t expelled = LAST(run, late, may_hang ? 0 : end, .kind = HOST_EXPELLED);
+    stall->is_expelled = expelled > thrown;
+    stall->setback = stall->is_expelled ? expelled : thrown;
+    stall->pre_commit =
+        LAST(run, recent, may_hang ? 0 : end, EVENT(HOST_CALL, HOST_CALL_PRE_COMMIT));
+}
+
+static void gather_worker(struct analysis *analysis)
+{
+    const struct traced_run *run = analysis->run;
+    struct stall_facts *stall = &analysis->stall;
+    const struct feed_sightings seen = feed_sightings(feed_of(run->world));
+    const uint32_t end = analysis->end;
+    /* Count the equal errors with which the worker's last requests ended. */
+    FOR_EACH_BACK (at, run, search_time(run, seen.quiet_since), end, .test = entry_is_own_error) {
+        const bool is_same = stall->error_count == 0 ||
+                             trace_entry(run, at)->code == trace_entry(run, stall->error)->code;
+        if (is_same && !words_contain(FEED_READING_CALLS, entry_method(run, at))) {
+            stall->error = at;
+            stall->error_count++;
         }
-        pre_commit = call == HOST_CALL_PRE_COMMIT && !may_hang ? at : pre_commit;
     }
-    stall->only_pre_commits = stall->activity == NO_POSITION && pre_commit != NO_POSITION;
-    stall->activity = stall->only_pre_commits ? pre_commit : stall->activity;
-    return true;
+    const uint32_t quiet = search_time(run, seen.quiet_since + 1);
+    const uint32_t released = LAST(run, quiet, end, .kind = HOST_ACKNOWLEDGED);
+    stall->release = LAST(run,
+                          is_found(released) ? released : quiet,
+                          end,
+                          .kind = WIRE_ISSUED,
+                          .test = trace_is_release);
+    stall->has_rejoined = seen.has_rejoined;
+    /* A worker that works through the same messages again and again may be told that each exists. */
+    const bool fails_at_error =
+        stall->error_count >= REPEATS_MIN && !is_found(stall->release) && !seen.has_rejoined;
+    stall->is_looping = seen.looping != 0 && !fails_at_error;
 }
 
-bool stall_ends_with(const struct analysis *analysis, enum journal_kind kind)
+void stall_gather(struct analysis *analysis)
 {
-    return analysis->stall.activity != NO_POSITION &&
-           trace_entry(analysis->run, analysis->stall.activity)->kind == kind;
+    const struct feed *feed = feed_of(analysis->run->world);
+    struct stall_facts *stall = &analysis->stall;
+    stall->is_hang = analysis->topic == TOPIC_STALL && analysis->diagnosis.class == FINDING_STUCK &&
+                     !failure_is_restart_loop(analysis);
+    if (stall->is_hang) {
+        stall->is_of_worker =
+            feed != NULL && feed_outcome(feed).ending == FEED_STUCK && feed_plan(feed)->grace != 0;
+        (stall->is_of_worker ? gather_worker : gather_task)(analysis);
+        stall->silence = find_silence(analysis);
+    }
 }
 
-static const char *triggers_of_stall(const struct traced_run *run)
+/* --- what all explanations share --------------------------------------------------------------- */
+
+static void say_backlog(struct analysis *analysis, const struct feed_sightings *seen)
 {
-    return run->world->kind_counts[HOST_INJECTED] > 0 ? TRIGGER_FAULT : TRIGGER_NONE;
+    const struct world *world = analysis->run->world;
+    const uint32_t count = seen->waiting > 0 ? seen->waiting : seen->unreleased;
+    if (feed_source(feed_of(world))->kind == FEED_NONE) {
+        SAY(analysis, "stalled: it never began to read its source");
+    } else if (feed_outcome(feed_of(world)).needed_restart && seen->waiting == 0) {
+        SAY(analysis, "stalled: it wrote its last messages only after a restart");
+    } else {
+        SAY(analysis,
+            "stalled: %u %s still not %s after %u s without a fault, in which %u more arrived%s",
+            count,
+            count == 1 ? "message was" : "messages were",
+            seen->waiting > 0 ? "stored" : "acknowledged",
+            (unsigned)((world_now(world) - seen->quiet_since) / NANOS_PER_S),
+            seen->spares,
+            seen->was_restarted ? "; a restart did not help" : "");
+    }
 }
+
+/* The second delivery of a message that waits, or else its first. Both are added to the chain. */
+static uint32_t add_deliveries(struct analysis *analysis)
+{
+    const struct traced_run *run = analysis->run;
+    const struct feed_sightings seen = feed_sightings(feed_of(run->world));
+    const record_id record = seen.looping != 0 ? seen.looping : seen.first_left;
+    const uint32_t end = record == 0 ? 0 : analysis->end;
+    const uint32_t first = FIRST(run, 0, end, .kind = HOST_RECORD, .record = record);
+    const uint32_t second =
+        is_found(first) ? FIRST(run, first + 1, end, .kind = HOST_RECORD, .record = record) : first;
+    chain_add_entry(&analysis->diagnosis.chain, first);
+    chain_add_entry(&analysis->diagnosis.chain, second);
+    return is_found(second) ? second : first;
+}
+
+/* Say how far the worker is behind. Show its last fault, the error that it got next, and a message that waits. The
+ * deciding step is the worker's own, so that the finding names it. */
+static void tell_worker(struct analysis *analysis)
+{
+    const struct traced_run *run = analysis->run;
+    const struct feed_sightings seen = feed_sightings(feed_of(run->world));
+    const uint32_t fault = LAST(run, 0, analysis->end, .kind = HOST_INJECTED);
+    const uint32_t error =
+        FIRST(run, fault, is_found(fault) ? analysis->end : 0, .test = trace_is_error);
+    const uint32_t delivery = add_deliveries(analysis);
+    uint32_t last = is_found(error)      ? error
+                    : is_found(fault)    ? fault
+                    : is_found(delivery) ? delivery
+                                         : analysis->end - 1;
+    while (last > 0 && lane_kind_of(trace_entry(run, last)->lane) != LANE_WRITER) {
+        last--;
+    }
+    chain_add_entry(&analysis->diagnosis.chain, fault);
+    analysis_add(analysis, error);
+    analysis_point_at(analysis, last);
+    analysis->diagnosis.triggers = is_found(fault) ? TRIGGER_FAULT : TRIGGER_NONE;
+    say_backlog(analysis, &seen);
+}
+
+static bool reaches_operator(const struct traced_run *run, uint32_t at)
+{
+    return IS_ONE_OF(
+        trace_entry(run, at)->kind, WIRE_ANSWERED, HOST_BARRIER, HOST_COMMIT, HOST_RECORD);
+}
+
+/* The deciding step is the last that an operator should have acted on. */
+static void tell_sink(struct analysis *analysis)
+{
+    struct diagnosis *diagnosis = &analysis->diagnosis;
+    const uint32_t last = LAST(analysis->run, 0, analysis->end, .test = reaches_operator);
+    diagnosis->position = is_found(last) ? last : analysis->end - 1;
+    diagnosis->triggers =
+        analysis->run->world->kind_counts[HOST_INJECTED] > 0 ? TRIGGER_FAULT : TRIGGER_NONE;
+}
+
+/* Whether a request is the first that a process sent to its service after it had called a function. */
+static bool is_first_of(const struct traced_run *run, uint32_t issued, const char *function)
+{
+    struct aside_range range = {0, issued, issued};
+    FOR_EACH (at, run, 0, issued, .kind = WIRE_ISSUED, .by = issued) {
+        range.after = trace_entry(run, at)->service == trace_entry(run, issued)->service
+                          ? at + 1
+                          : range.after;
+    }
+    const struct aside *call = asides_next(run, ASIDE_LIBRARY_CALL, range, NULL);
+    return call != NULL && words_equal(call->text, function);
+}
+
+static bool fails_session(const struct traced_run *run, uint32_t at)
+{
+    return analysis_is_faulted(run, at) && words_equal(entry_method(run, at), "CreateSession");
+}
+
+/* Add what a stalled worker printed and responded, and any known bug of its library that this shows. */
+static void add_output(struct analysis *analysis)
+{
+    const struct traced_run *run = analysis->run;
+    struct diagnosis *diagnosis = &analysis->diagnosis;
+    struct aside_range range = {LAST(run, 0, analysis->end, .kind = HOST_INJECTED),
+                                run->world->journal->count,
+                                NO_POSITION};
+    uint32_t status = 0;
+    uint32_t count = 0;
+    for (const struct aside *aside = asides_next(run, ASIDE_STATUS, range, NULL); aside != NULL;
+         aside = asides_next(run, ASIDE_STATUS, range, aside)) {
+        count = aside->status == status ? count + 1 : 1;
+        status = aside->status;
+    }
+    if (count > 1 && diagnosis->why_or_null == NULL) {
+        SAY_WHY(analysis,
+                "its handler responded with status %u to its last %u deliveries",
+                status,
+                count);
+    }
+    if (diagnosis->hazard != HAZARD_NONE || diagnosis->remedy != REMEDY_OF_STEP) {
+        return; /* It has evidence of its own. */
+    }
+    /* A worker that goes on receiving has got over an exception that only followed the last fault. */
+    range.after += diagnosis->step == STEP_NEVER_COMMITS ? (range.before - range.after) / 2 : 0;
+    analysis_add_logged(analysis, asides_last_error(run, range));
+    const bool has_thrown = diagnosis->logged_trace.size > 0;
+    if (count > 1 || (has_thrown && diagnosis->step == STEP_NEVER_COMMITS)) {
+        /* Responding with success instead would lose the row. */
+        diagnosis->remedy = has_thrown ? REMEDY_RECURRING_EXCEPTION : REMEDY_NONE;
+    } else if (diagnosis->step == STEP_HANG) {
+        const uint32_t late = search_time(run, world_now(run->world) / 2);
+        const bool has_stopped = feed_outcome(feed_of(run->world)).needed_restart ||
+                                 !HAS(run, late, analysis->end, .kind = WIRE_ISSUED);
+        diagnosis->remedy = has_thrown    ? REMEDY_EXIT_AT_EXCEPTION
+                            : has_stopped ? REMEDY_AUTO_RESTART
+                                          : REMEDY_NONE;
+    }
+    const uint32_t session = FIRST(run, 0, analysis->end, .test = fails_session);
+    if (is_found(session) && diagnosis->logged_or_null != NULL &&
+        strstr(diagnosis->logged_or_null, "Spanner does not support nested transactions") != NULL) {
+        diagnosis->hazard = HAZARD_STUCK_TRANSACTION_FLAG;
+        analysis_show(analysis, session);
+    }
+}
+
+/* Whether a partition was added, and only the others were read. */
+static bool ignores_added_partition(const struct analysis *analysis)
+{
+    const struct feed *feed = feed_of(analysis->run->world);
+    const uint32_t last = feed_log(feed)->split_count - 1;
+    bool does = feed_plan(feed)->late_partition == FEED_PARTITION_ADDED && last > 0 &&
+                HAS(analysis->run, 0, analysis->end, .kind = HOST_RECORD);
+    FOR_EACH (at, analysis->run, 0, does ? analysis->end : 0, .kind = HOST_RECORD) {
+        does = feed_partition_of(feed, trace_entry(analysis->run, at)->record) != last;
+    }
+    return does;
+}
+
+void stall_frame(struct analysis *analysis, explainer *explain)
+{
+    const struct traced_run *run = analysis->run;
+    struct diagnosis *diagnosis = &analysis->diagnosis;
+    if (analysis->stall.is_hang) {
+        (analysis->stall.is_of_worker ? tell_worker : tell_sink)(analysis);
+    }
+    explain(analysis);
+    if (!(analysis->is_worker || analysis->is_job) ||
+        IS_ONE_OF(diagnosis->step, STEP_POLL_INTERVAL, STEP_LOCK_WAIT)) {
+        return;
+    }
+    add_output(analysis);
+    if (diagnosis->step == STEP_HANG && trace_is_call(run, diagnosis->position, "GetTable") &&
+        is_first_of(run, diagnosis->position, "load_table_from_json")) {
+        diagnosis->hazard = HAZARD_UNTIMED_LOOKUP;
+    } else if (diagnosis->step == STEP_HANG && ignores_added_partition(analysis)) {
+        SAY_WHY(analysis, "a partition was added, and the {worker} read only the others");
+    }
+}
+
+void stall_name_silence(struct analysis *analysis)
+{
+    const struct traced_run *run = analysis->run;
+    const struct failure *failure =
+        failure_met(run->world, trace_entry(run, analysis->stall.silence));
+    if (failure == NULL) {
+        return;
+    }
+    analysis->diagnosis.triggers = failure->name;
+    analysis->diagnosis.chain.has[analysis->stall.silence] = true;
+    analysis->diagnosis.why_or_null =
+        analysis->stall.is_of_worker
+            ? "this call never gets a response, and the client waits for one without a timeout"
+        : failure->owner == OWNER_STREAM
+            ? "the server answers pings but ignores the stream, and the sink "
+              "waits for its response "
+              "without a timeout"
+        : run->world->kind_counts[HOST_CHECKPOINT_TRIGGERED] > 0
+            ? "the connection is dead, and the client does not give up; the job stands still until "
+              "its "
+              "checkpoint timeout (10 min by default), and then restarts"
+            : "the connection is dead, the client does not give up, and no checkpoint timeout ends "
+              "the wait";
+}
+
+/* --- a sink or a Connect task ------------------------------------------------------------------ */
 
 void explain_busy_task(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
-    const uint32_t activity = analysis->stall.activity;
-    analysis_point_at(analysis, activity);
-    analysis->diagnosis.triggers = triggers_of_stall(run);
-    analysis->diagnosis.chain.has[activity] = true;
-    analysis_say_more(analysis,
-                      text_format(run->texts,
-                                  "; an hour after the last fault, still: %s %s",
-                                  trace_lane(run, activity),
-                                  trace_sentence(run, activity)));
+    const uint32_t last =
+        is_found(analysis->stall.setback) ? analysis->stall.setback : analysis->stall.pre_commit;
+    analysis_point_at(analysis, last);
+    analysis_add(analysis, last);
+    SAY_MORE(analysis,
+             "; an hour after the last fault, still: %s %s",
+             trace_lane(run, last),
+             trace_sentence(run, last));
 }
 
-/* The last response or barrier that reached an operator: what it should have acted on. */
-static uint32_t last_stimulus(const struct analysis *analysis)
+/* Whether the stream of a response was half-closed by then. A thread may handle a response after another has closed
+ * the stream at the same instant. */
+static bool meets_half_close(const struct traced_run *run, uint32_t response)
 {
-    for (uint32_t at = analysis->end; at > 0; at--) {
-        const uint8_t kind = trace_entry(analysis->run, at - 1)->kind;
-        if (IS_ONE_OF(kind, WIRE_ANSWERED, HOST_BARRIER, HOST_COMMIT, HOST_RECORD)) {
-            return at - 1;
-        }
-    }
-    return analysis->diagnosis.position;
-}
-
-/* A thread may handle a response after another has closed the stream at the same instant. */
-static bool meets_half_close(const struct analysis *analysis, uint32_t response)
-{
-    const struct traced_run *run = analysis->run;
-    const uint32_t request = analysis_request_of(analysis, response);
+    const uint32_t request = entry_sent_at(run, response);
     const uint64_t stream = transcript_at(run->transcript_or_null, request)->call;
-    for (uint32_t at = request; at < analysis->end; at++) {
+    for (uint32_t at = request; at < run->world->journal->count; at++) {
         const struct transcript_detail *later = transcript_at(run->transcript_or_null, at);
         if (later->half_closed_at != 0 && later->call == stream) {
             return later->half_closed_at <= trace_entry(run, response)->time;
@@ -114,471 +340,205 @@ static bool meets_half_close(const struct analysis *analysis, uint32_t response)
     return false;
 }
 
-/* These are the codes for which the client's ConnectionWorker retries an error inside a response. */
-static bool is_retried_in_stream(const struct journal_entry *entry)
-{
-    constexpr uint32_t codes = PORT_CODE_BIT(PORT_ABORTED) | PORT_CODE_BIT(PORT_CANCELLED) |
-                               PORT_CODE_BIT(PORT_DEADLINE_EXCEEDED) |
-                               PORT_CODE_BIT(PORT_INTERNAL) |
-                               PORT_CODE_BIT(PORT_RESOURCE_EXHAUSTED) |
-                               PORT_CODE_BIT(PORT_UNAVAILABLE) | PORT_CODE_BIT(PORT_UNKNOWN);
-    return entry->kind == WIRE_ANSWERED && entry->b != PORT_STREAM_END &&
-           (codes & PORT_CODE_BIT(entry->code)) != 0;
-}
-
-/* Google's Java client for BigQuery retries an append by putting it into a queue. Once its StreamWriter is
- * closed, no thread reads that queue. */
+/* Google's Java client for BigQuery retries an append by putting it into a queue. Once its StreamWriter is closed, no
+ * thread reads that queue. These are the codes for which its ConnectionWorker retries an error inside a response. */
 static void match_retry_after_close(struct analysis *analysis, uint32_t call)
 {
+    constexpr uint64_t codes = CODE(PORT_ABORTED) | CODE(PORT_CANCELLED) |
+                               CODE(PORT_DEADLINE_EXCEEDED) | CODE(PORT_INTERNAL) |
+                               CODE(PORT_RESOURCE_EXHAUSTED) | CODE(PORT_UNAVAILABLE) |
+                               CODE(PORT_UNKNOWN);
     const struct traced_run *run = analysis->run;
     const struct bytes stacks =
         transcript_at(run->transcript_or_null, run->world->journal->count)->data;
-    if (words_find(stacks, BYTES_LITERAL("AbstractApiFuture.get"), 0) >= stacks.size) {
-        return;
-    }
-    for (uint32_t at = 0; at < analysis->end; at++) {
-        if (is_retried_in_stream(trace_entry(run, at)) && entry_has_operator_of(run, at, call) &&
-            meets_half_close(analysis, at)) {
-            analysis_add_request(analysis, analysis_request_of(analysis, at));
+    const bool waits = words_find(stacks, BYTES_LITERAL("AbstractApiFuture.get"), 0) < stacks.size;
+    FOR_EACH (
+        at, run, 0, waits ? analysis->end : 0, .kind = WIRE_ANSWERED, .codes = codes, .by = call) {
+        if (trace_entry(run, at)->b != PORT_STREAM_END && meets_half_close(run, at)) {
+            analysis_add(analysis, at);
             analysis->diagnosis.hazard = HAZARD_RETRY_AFTER_CLOSE;
             return;
         }
     }
 }
 
+void explain_close_hang(struct analysis *analysis)
+{
+    match_retry_after_close(analysis, analysis->diagnosis.position);
+}
+
 /* A client may poll for hours while a call hangs, so the chain ends at the call's last error. */
 void explain_hang(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
-    struct diagnosis *diagnosis = &analysis->diagnosis;
     const uint32_t call = chain_open_call(run, analysis->end);
-    diagnosis->triggers = triggers_of_stall(run);
-    network_add_silence(analysis);
-    if (call == NO_POSITION) {
-        diagnosis->position = last_stimulus(analysis);
+    stall_name_silence(analysis);
+    if (!is_found(call)) {
         return;
     }
-    diagnosis->position = call;
-    diagnosis->chain.has[call] = true;
-    for (uint32_t at = call; at < analysis->end; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (entry->kind == WIRE_ANSWERED && entry->code != PORT_OK &&
-            entry->lane == trace_entry(run, call)->lane) {
-            diagnosis->position = at;
+    match_retry_after_close(analysis, call);
+    analysis->diagnosis.position = call;
+    analysis_add(analysis, call);
+    FOR_EACH (at, run, call, analysis->end, .kind = WIRE_ANSWERED, .codes = ~CODE(PORT_OK)) {
+        if (trace_entry(run, at)->lane == trace_entry(run, call)->lane) {
+            analysis->diagnosis.position = at;
         }
     }
-    analysis_say_more(analysis,
-                      text_format(run->texts,
-                                  "; %s %s, which does not return",
-                                  trace_lane(run, call),
-                                  trace_sentence(run, call)));
-    match_retry_after_close(analysis, call);
+    SAY_MORE(analysis,
+             "; %s %s, which does not return",
+             trace_lane(run, call),
+             trace_sentence(run, call));
 }
 
 /* --- a worker ---------------------------------------------------------------------------------- */
 
-static bool is_polling(const struct traced_run *run, uint32_t issued)
-{
-    const struct port_method *method = trace_message(run, issued)->method;
-    return method == NULL || words_contain(FEED_READING_CALLS, bytes_of_text(method->name));
-}
-
-/* Count the equal errors with which the worker's last requests ended. */
-static void find_repeated_error(struct analysis *analysis, nanos since)
+/* Show how an earlier write keeps back the message that comes again and again, or else one that waits. */
+static void add_own_write(struct analysis *analysis, record_id looping, record_id waiting)
 {
     const struct traced_run *run = analysis->run;
-    struct stall_facts *stall = &analysis->stall;
-    for (uint32_t at = analysis->end; at-- > 0 && trace_entry(run, at)->time >= since;) {
-        if (!entry_is_own_error(run, at) || is_polling(run, analysis_request_of(analysis, at))) {
-            continue;
-        }
-        if (stall->error_count == 0 ||
-            trace_entry(run, at)->code == trace_entry(run, stall->error)->code) {
-            stall->error = at;
-            stall->error_count++;
-        }
-    }
-    stall->error = stall->error_count >= REPEATS_MIN ? stall->error : NO_POSITION;
-}
-
-/* Show the last fault, and the error that the worker got next. Returns the later one, or NO_POSITION. */
-static uint32_t add_last_fault(struct analysis *analysis)
-{
-    const struct traced_run *run = analysis->run;
-    uint32_t fault = NO_POSITION;
-    for (uint32_t at = 0; at < analysis->end; at++) {
-        fault = trace_entry(run, at)->kind == HOST_INJECTED ? at : fault;
-    }
-    if (fault == NO_POSITION) {
-        return fault;
-    }
-    analysis->diagnosis.chain.has[fault] = true;
-    for (uint32_t at = fault; at < analysis->end; at++) {
-        if (trace_is_error(run, at)) {
-            analysis_add_request(analysis, analysis_request_of(analysis, at));
-            analysis->diagnosis.chain.has[at] = true;
-            return at;
-        }
-    }
-    return fault;
-}
-
-/* Show the first deliveries of a row. Returns the last of those, or NO_POSITION. */
-static uint32_t add_deliveries(struct analysis *analysis, record_id record)
-{
-    uint32_t last = NO_POSITION;
-    for (uint32_t at = 0, count = 0; at < analysis->end && count < ROUNDS_SHOWN; at++) {
-        if (entry_delivers(trace_entry(analysis->run, at), record)) {
-            analysis->diagnosis.chain.has[at] = true;
-            last = at;
-            count++;
-        }
-    }
-    return last;
-}
-
-/* The last request that would have released rows, if the worker sent one while it was behind. */
-static uint32_t find_ineffective_release(const struct analysis *analysis, nanos since)
-{
-    const struct traced_run *run = analysis->run;
-    for (uint32_t at = analysis->end; at-- > 0 && trace_entry(run, at)->time > since;) {
-        if (trace_entry(run, at)->kind == HOST_ACKNOWLEDGED) {
-            break;
-        }
-        if (trace_entry(run, at)->kind == WIRE_ISSUED && trace_is_release(run, at)) {
-            return at;
-        }
-    }
-    return NO_POSITION;
-}
-
-/* The last entry up to a position that is the worker's own, so that the finding names it. */
-static uint32_t last_own_step(const struct traced_run *run, uint32_t position)
-{
-    while (position > 0 && lane_kind_of(trace_entry(run, position)->lane) != LANE_WRITER) {
-        position--;
-    }
-    return position;
-}
-
-/* The round trip of a consumer that only asks for metadata, again and again. Otherwise 0. */
-static nanos lookup_time(const struct analysis *analysis)
-{
-    const struct traced_run *run = analysis->run;
-    uint32_t count = 0;
-    for (uint32_t at = analysis->end; at-- > 0;) {
-        /* The client's own threads may go on fetching. */
-        if (trace_entry(run, at)->kind != WIRE_ISSUED || trace_is_call(run, at, "Fetch")) {
-            continue;
-        }
-        if (!trace_is_call(run, at, "Metadata")) {
-            break;
-        }
-        const uint32_t response =
-            ++count == LOOKUPS_MIN ? analysis_response(analysis, at) : NO_POSITION;
-        if (response != NO_POSITION) {
-            return trace_entry(run, response)->time - trace_entry(run, at)->time;
-        }
-    }
-    return 0;
-}
-
-static void match_endless_commit(struct analysis *analysis)
-{
-    const nanos round_trip = lookup_time(analysis);
-    if (round_trip < KAFKA_BACKOFF_MIN) {
+    struct chain chain = chain_of_record(run, looping);
+    struct history_own_write write = history_own_write(run, &chain, analysis->end);
+    if (write.met != 0) {
+        handling_tell_own_write(analysis, looping, write);
         return;
     }
-    analysis->diagnosis.why_or_null =
-        text_format(analysis->run->texts,
-                    "it keeps asking for metadata, at %" PRIu64 " ms for each round trip",
-                    round_trip / MS(1));
-    analysis->diagnosis.hazard = HAZARD_ENDLESS_COMMIT;
-}
-
-static void match_unsent_offsets(struct analysis *analysis)
-{
-    const struct traced_run *run = analysis->run;
-    for (uint32_t at = analysis->end; at-- > 0;) {
-        if (trace_is_call(run, at, "TxnOffsetCommit") || trace_is_call(run, at, "EndTxn")) {
-            return;
-        }
-        if (trace_is_call(run, at, "AddOffsetsToTxn")) {
-            const uint32_t response = analysis_response(analysis, at);
-            if (response == NO_POSITION || trace_is_error(run, response)) {
-                return;
-            }
-            analysis_add_request(analysis, at);
-            analysis->diagnosis.why_or_null =
-                "it added the group to its transaction, but never sent the offsets";
-            analysis->diagnosis.hazard = HAZARD_STALE_COORDINATOR;
-            return;
-        }
+    chain = chain_of_record(run, waiting);
+    write = history_blocking_write(run, &chain, analysis->end);
+    if (write.met != 0) {
+        handling_tell_own_write(analysis, waiting, write);
+        analysis->diagnosis.position = write.met;
+        analysis->diagnosis.remedy = REMEDY_ABANDONED_MARK;
+        SAY_WHY(analysis,
+                "request %u wrote %s for message %u, and that was never changed again; when the "
+                "message came again, the worker only read from that service",
+                entry_request(run, write.left),
+                trace_resource(run, trace_entry(run, write.left)->resource),
+                waiting);
     }
-}
-
-static const char *message_of(const struct traced_run *run, const struct feed_sightings *seen)
-{
-    const uint32_t count = seen->waiting > 0 ? seen->waiting : seen->unreleased;
-    if (feed_source(feed_of(run->world))->kind == FEED_NONE) {
-        return "stalled: it never began to read its source";
-    }
-    if (feed_outcome(feed_of(run->world)).needed_restart && seen->waiting == 0) {
-        return "stalled: it wrote its last messages only after a restart";
-    }
-    return text_format(run->texts,
-                       "stalled: %" PRIu32 " %s still not %s after %" PRIu64
-                       " s without a fault, in which %" PRIu32 " more arrived%s",
-                       count,
-                       count == 1 ? "message was" : "messages were",
-                       seen->waiting > 0 ? "stored" : "acknowledged",
-                       (world_now(run->world) - seen->quiet_since) / NANOS_PER_S,
-                       seen->spares,
-                       seen->was_restarted ? "; a restart did not help" : "");
-}
-
-bool stall_gather_worker(struct analysis *analysis)
-{
-    const struct feed *feed = feed_of(analysis->run->world);
-    struct stall_facts *stall = &analysis->stall;
-    const bool has_stalled =
-        feed != NULL && feed_outcome(feed).ending == FEED_STUCK && feed_plan(feed)->grace != 0;
-    if (!has_stalled || !stall_is_hang(analysis)) {
-        return false;
-    }
-    const struct feed_sightings seen = feed_sightings(feed);
-    find_repeated_error(analysis, seen.quiet_since);
-    stall->release = find_ineffective_release(analysis, seen.quiet_since);
-    stall->has_rejoined = seen.has_rejoined;
-    /* A worker that works through the same messages again and again may be told that each exists. */
-    const bool fails_at_error =
-        stall->error != NO_POSITION && stall->release == NO_POSITION && !seen.has_rejoined;
-    stall->is_looping = seen.looping != 0 && !fails_at_error;
-    return true;
-}
-
-/* Say how far the worker is behind, and show its last fault and the first deliveries of a message that waits. */
-struct stall_steps stall_describe_worker(struct analysis *analysis)
-{
-    const struct feed_sightings seen = feed_sightings(feed_of(analysis->run->world));
-    const uint32_t fault = add_last_fault(analysis);
-    analysis_say(analysis, message_of(analysis->run, &seen));
-    analysis->diagnosis.triggers = fault != NO_POSITION ? TRIGGER_FAULT : TRIGGER_NONE;
-    return (struct stall_steps){
-        fault, add_deliveries(analysis, seen.looping != 0 ? seen.looping : seen.first_left)};
 }
 
 void explain_worker_loop(struct analysis *analysis)
 {
     const struct feed_sightings seen = feed_sightings(feed_of(analysis->run->world));
-    analysis_point_at(analysis, stall_describe_worker(analysis).delivery);
-    analysis_add_request(analysis, analysis->stall.release);
-    if (analysis->stall.release == NO_POSITION && !seen.has_rejoined &&
-        analysis_is_of_worker(analysis)) {
-        history_add_own_write(
+    analysis_point_at(analysis, add_deliveries(analysis));
+    analysis_add(analysis, analysis->stall.release);
+    if (!is_found(analysis->stall.release) && !seen.has_rejoined) {
+        add_own_write(
             analysis, seen.looping, seen.first_left != 0 ? seen.first_left : seen.looping);
     }
 }
-
-void explain_repeated_error(struct analysis *analysis)
-{
-    const struct traced_run *run = analysis->run;
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    const uint32_t error = analysis->stall.error;
-    (void)stall_describe_worker(analysis);
-    analysis_point_at(analysis, error);
-    analysis_add_request(analysis, diagnosis->request);
-    diagnosis->triggers = triggers_of_response(run, error);
-    diagnosis->remedy = trace_entry(run, error)->code == PORT_ALREADY_EXISTS
-                            ? REMEDY_EXISTS_IS_SUCCESS
-                            : REMEDY_OF_STEP;
-    analysis_say_more(analysis,
-                      text_format(run->texts,
-                                  "; it got the same error %" PRIu32 " times",
-                                  analysis->stall.error_count));
-}
-
-void explain_worker_hang(struct analysis *analysis)
-{
-    const struct stall_steps steps = stall_describe_worker(analysis);
-    const uint32_t last = steps.fault != NO_POSITION ? steps.fault : steps.delivery;
-    analysis_point_at(analysis,
-                      last_own_step(analysis->run, last != NO_POSITION ? last : analysis->end - 1));
-    match_endless_commit(analysis);
-    match_unsent_offsets(analysis);
-}
-
-/* --- what the worker printed and did meanwhile ------------------------------------------------- */
 
 static bool shares_record(const struct traced_run *run, uint32_t a, uint32_t b)
 {
     const struct printed_message *first = trace_message(run, a);
     const struct printed_message *second = trace_message(run, b);
+    bool shares = false;
     for (uint32_t i = 0; i < first->record_count; i++) {
-        if (chain_index_in(run, second, first->records[i]) < second->record_count) {
-            return true;
-        }
+        shares |= chain_index_in(run, second, first->records[i]) < second->record_count;
     }
-    return false;
+    return shares;
 }
 
 /* A worker that deletes a message's object before the message is let go may not find it the next time. */
-static void add_own_delete(struct analysis *analysis)
+static void add_own_delete(struct analysis *analysis, uint32_t request, uint32_t error)
 {
     const struct traced_run *run = analysis->run;
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    const uint32_t error = diagnosis->position;
-    if (diagnosis->request == NO_POSITION ||
-        (trace_entry(run, error)->code != PORT_NOT_FOUND && trace_message(run, error)->job == 0)) {
-        return;
-    }
-    for (uint32_t at = diagnosis->request; at-- > 0;) {
-        const bool deletes = trace_entry(run, at)->kind == WIRE_ISSUED &&
-                             trace_message(run, at)->meaning == PRINT_DELETES;
-        if (!deletes ||
-            !(shares_record(run, at, error) || shares_record(run, at, diagnosis->request))) {
-            continue;
-        }
-        const uint32_t response = analysis_response(analysis, at);
-        if (response != NO_POSITION && !trace_is_error(run, response)) {
-            analysis_show(analysis, response);
-            diagnosis->why_or_null =
-                text_format(run->texts,
-                            "the worker itself had deleted the object of message %" PRIu32
-                            ", with request %" PRIu32,
-                            trace_message(run, at)->records[0],
-                            trace_entry(run, at)->request);
-            diagnosis->remedy = REMEDY_SKIP_WHAT_IS_GONE;
+    FOR_EACH_BACK (at, run, 0, request, .kind = WIRE_ISSUED) {
+        const bool is_of_message = shares_record(run, at, error) || shares_record(run, at, request);
+        if (trace_message(run, at)->meaning == PRINT_DELETES && is_of_message &&
+            analysis_has_succeeded(analysis, at)) {
+            analysis_show(analysis, analysis_response(analysis, at));
+            SAY_WHY(analysis,
+                    "the worker itself had deleted the object of message %u, with request %u",
+                    trace_message(run, at)->records[0],
+                    entry_request(run, at));
+            analysis->diagnosis.remedy = REMEDY_SKIP_WHAT_IS_GONE;
             return;
         }
     }
 }
 
 /* BigQuery looks for a job in the US and the EU, unless the request has its location. */
-static void add_job_elsewhere(struct analysis *analysis)
+static void add_job_elsewhere(struct analysis *analysis, uint32_t lookup)
 {
     const struct traced_run *run = analysis->run;
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    const uint32_t lookup = diagnosis->request;
-    const bool lacks_location = lookup != NO_POSITION && trace_is_call(run, lookup, "GetJob") &&
-                                strstr(trace_message(run, lookup)->text, "location=") == NULL;
-    if (!lacks_location || trace_entry(run, diagnosis->position)->code != PORT_NOT_FOUND) {
-        return;
-    }
-    for (uint32_t at = lookup; at-- > 0;) {
+    FOR_EACH_BACK (at, run, 0, lookup, .sends = "InsertJob") {
         const bool is_same_job =
-            trace_is_call(run, at, "InsertJob") &&
-            (trace_message(run, lookup)->record_count == 0 || shares_record(run, lookup, at));
-        const uint32_t response = is_same_job ? analysis_response(analysis, at) : NO_POSITION;
-        if (response != NO_POSITION && trace_entry(run, response)->code == PORT_ALREADY_EXISTS) {
+            trace_message(run, lookup)->record_count == 0 || shares_record(run, lookup, at);
+        const uint32_t response = analysis_response(analysis, at);
+        if (is_same_job && entry_at(run, response)->code == PORT_ALREADY_EXISTS) {
             analysis_show(analysis, response);
-            diagnosis->why_or_null = text_format(
-                run->texts,
-                "request %" PRIu32 " was told that the job exists, but GetJob has no location; "
-                "a job on a regional dataset is found only with that",
-                trace_entry(run, at)->request);
-            diagnosis->remedy = REMEDY_NONE;
+            SAY_WHY(
+                analysis,
+                "request %u was told that the job exists, but GetJob has no location; a job on a "
+                "regional dataset is found only with that",
+                entry_request(run, at));
             return;
         }
     }
 }
 
-static uint32_t find_last_fault(const struct analysis *analysis)
-{
-    uint32_t at = analysis->end - 1;
-    while (at > 0 && trace_entry(analysis->run, at)->kind != HOST_INJECTED) {
-        at--;
-    }
-    return at;
-}
-
-static uint32_t find_failed_session(const struct analysis *analysis)
+void explain_repeated_error(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
-    for (uint32_t at = 0; at < analysis->end; at++) {
-        if (analysis_is_faulted(run, at) &&
-            trace_is_call(run, analysis_request_of(analysis, at), "CreateSession")) {
-            return at;
-        }
+    const uint32_t error = analysis->stall.error;
+    const uint32_t request = entry_sent_at(run, error);
+    const uint8_t code = trace_entry(run, error)->code;
+    analysis_point_at(analysis, error);
+    analysis_add(analysis, error);
+    analysis->diagnosis.triggers = triggers_of_response(run, error);
+    SAY_MORE(analysis, "; it got the same error %u times", analysis->stall.error_count);
+    if (code == PORT_ALREADY_EXISTS) {
+        analysis->diagnosis.remedy = REMEDY_EXISTS_IS_SUCCESS;
+    } else if (code == PORT_NOT_FOUND || trace_message(run, error)->job != 0) {
+        add_own_delete(analysis, request, error);
     }
-    return 0;
+    if (code == PORT_NOT_FOUND && trace_is_call(run, request, "GetJob") &&
+        strstr(trace_message(run, request)->text, "location=") == NULL) {
+        add_job_elsewhere(analysis, request);
+    }
 }
 
-/* Whether a request is the first that a process sent after it had called a function. */
-static bool is_first_of(const struct traced_run *run, uint32_t issued, const char *function)
+void explain_silenced_worker(struct analysis *analysis)
 {
-    uint32_t after = issued;
-    while (after > 0 &&
-           !(entry_is_request_by(run, after - 1, issued) &&
-             trace_entry(run, after - 1)->service == trace_entry(run, issued)->service)) {
-        after--;
-    }
-    const struct aside *call =
-        asides_next(run, ASIDE_LIBRARY_CALL, (struct aside_range){after, issued, issued}, NULL);
-    return call != NULL && words_equal(call->text, function);
+    const uint32_t request = entry_request(analysis->run, analysis->stall.silence);
+    analysis_point_at(analysis, trace_find(analysis->run, WIRE_ISSUED, request, analysis->end));
+    analysis_add(analysis, analysis->diagnosis.position);
+    analysis->diagnosis.remedy = REMEDY_CALL_TIMEOUT;
+    stall_name_silence(analysis);
 }
 
-static void find_hazard(struct analysis *analysis)
+/* The client's own threads may go on fetching. */
+static bool sends_other_than_lookup(const struct traced_run *run, uint32_t at)
 {
-    const struct traced_run *run = analysis->run;
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    const bool is_nested =
-        diagnosis->logged_or_null != NULL &&
-        strstr(diagnosis->logged_or_null, "Spanner does not support nested transactions") != NULL;
-    const uint32_t session = is_nested ? find_failed_session(analysis) : 0;
-    if (session != 0) {
-        diagnosis->hazard = HAZARD_STUCK_TRANSACTION_FLAG;
-        analysis_show(analysis, session);
-    } else if (diagnosis->step == STEP_HANG &&
-               trace_is_call(run, diagnosis->position, "GetTable") &&
-               is_first_of(run, diagnosis->position, "load_table_from_json")) {
-        diagnosis->hazard = HAZARD_UNTIMED_LOOKUP;
-    }
+    return trace_entry(run, at)->kind == WIRE_ISSUED &&
+           !words_contain("Fetch Metadata", entry_method(run, at));
 }
 
-/* Add what a stalled worker printed and responded, and any known bug of its library. */
-void stall_add_output(struct analysis *analysis)
+/* Match two bugs of librdkafka: a consumer that only asks for metadata, and offsets that are never sent. */
+void explain_worker_hang(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
-    struct diagnosis *diagnosis = &analysis->diagnosis;
-    const struct aside_range range = {
-        find_last_fault(analysis), run->world->journal->count, NO_POSITION};
-    if (diagnosis->hazard == HAZARD_NONE && diagnosis->remedy == REMEDY_OF_STEP) {
-        /* A worker that goes on receiving has got over an exception that only followed the last fault. */
-        const uint32_t later = range.after + (range.before - range.after) / 2;
-        const uint32_t from = diagnosis->step == STEP_NEVER_COMMITS ? later : range.after;
-        analysis_add_logged(
-            analysis,
-            asides_last_error(run, (struct aside_range){from, range.before, NO_POSITION}));
+    const uint32_t end = analysis->end;
+    const uint32_t busy = LAST(run, 0, end, .test = sends_other_than_lookup);
+    uint32_t lookup = end;
+    for (uint32_t i = 0; i < LOOKUPS_MIN; i++) {
+        lookup = LAST(run, busy, lookup, .sends = "Metadata");
     }
-    uint32_t status = 0;
-    uint32_t count = 0;
-    for (const struct aside *aside = asides_next(run, ASIDE_STATUS, range, NULL); aside != NULL;
-         aside = asides_next(run, ASIDE_STATUS, range, aside)) {
-        count = aside->status == status ? count + 1 : 1;
-        status = aside->status;
+    const nanos round_trip = nanos_sub(entry_at(run, analysis_response(analysis, lookup))->time,
+                                       trace_entry(run, lookup)->time);
+    if (round_trip >= KAFKA_BACKOFF_MIN) {
+        SAY_WHY(analysis,
+                "it keeps asking for metadata, at %u ms for each round trip",
+                (unsigned)(round_trip / MS(1)));
+        analysis->diagnosis.hazard = HAZARD_ENDLESS_COMMIT;
     }
-    const bool has_thrown = diagnosis->logged_trace.size > 0;
-    if (count > 1) {
-        diagnosis->why_or_null = text_format(run->texts,
-                                             "its handler responded with status %" PRIu32
-                                             " to its last %" PRIu32 " deliveries",
-                                             status,
-                                             count);
-    }
-    if (diagnosis->remedy != REMEDY_OF_STEP) {
-        /* It has evidence of its own. */
-    } else if (has_thrown && diagnosis->step == STEP_HANG && count <= 1) {
-        diagnosis->remedy = REMEDY_EXIT_AT_EXCEPTION;
-    } else if (has_thrown && (count > 1 || diagnosis->step == STEP_NEVER_COMMITS)) {
-        diagnosis->remedy = REMEDY_RECURRING_EXCEPTION;
-    } else if (count > 1) {
-        diagnosis->remedy = REMEDY_NONE; /* responding with success instead would lose the row */
-    }
-    find_hazard(analysis);
-    if (diagnosis->step == STEP_KEEPS_THROWING && diagnosis->hazard == HAZARD_NONE &&
-        analysis_is_of_worker(analysis)) {
-        add_own_delete(analysis);
-        add_job_elsewhere(analysis);
+    const uint32_t added = LAST(run, 0, end, .sends = "AddOffsetsToTxn");
+    if (analysis_has_succeeded(analysis, added) &&
+        !HAS(run, added, end, .sends = "TxnOffsetCommit") &&
+        !HAS(run, added, end, .sends = "EndTxn")) {
+        analysis_add(analysis, added);
+        SAY_WHY(analysis, "it added the group to its transaction, but never sent the offsets");
+        analysis->diagnosis.hazard = HAZARD_STALE_COORDINATOR;
     }
 }
