@@ -156,6 +156,7 @@ owned_or_null(const struct link *link, const struct failure_call *call, uint32_t
 {
     for (auto at = link->failures.owned_or_null; at != NULL; at = at->next_or_null) {
         const struct failure *failure = failure_of(link, at->tag);
+        CHECK(failure != NULL);
         const uint32_t mask =
             failure_mask(catalogue_of(link), table_of(link, at->tag), call, place);
         const bool is_replaced =
