@@ -268,7 +268,7 @@ static struct pairs print_counts(FILE *file, struct cells all)
     report_pass_line(
         file,
         "checklist",
-        "%zu call%s met %zu of %zu failures in %zu cells; %zu more had crashes and other events",
+        "%zu call%s met %zu of %zu failures in %zu runs; %zu more had crashes and other events",
         calls,
         calls == 1 ? "" : "s",
         pairs.all - pairs.unmet,
@@ -293,11 +293,11 @@ void report_checklist_summary(FILE *file, const struct report_checklist *checkli
     const struct {
         size_t count;
         const char *what;
-    } parts[] = {
-        {pairs.unmet, "of those failures"},
-        {pairs.unmet_lasting, "as outages"},
-        {count_of(all, REACTION_NOT_RUN), "of the cells (--all-cells runs them)"},
-        {count_of(all, REACTION_NOT_REACHED), "of the cells, whose runs missed their failure"}};
+    } parts[] = {{pairs.unmet, "of those failures"},
+                 {pairs.unmet_lasting, "as outages"},
+                 {count_of(all, REACTION_NOT_RUN), "of the fault cases (--all-cells runs them)"},
+                 {count_of(all, REACTION_NOT_REACHED),
+                  "of the fault cases, whose runs missed their failure"}};
     char line[256] = "";
     for (size_t i = 0; i < ARRAY_COUNT(parts); i++) {
         if (parts[i].count > 0) {
@@ -328,14 +328,14 @@ void report_checklist_lines(FILE *file, const struct report_checklist *checklist
     if (count_of(all, REACTION_NOT_RUN) > 0) {
         report_pass_line(file,
                          "not tested",
-                         "%zu further cell%s of the checklist; --all-cells runs them",
+                         "%zu further fault case%s of the checklist; --all-cells runs them",
                          count_of(all, REACTION_NOT_RUN),
                          count_of(all, REACTION_NOT_RUN) == 1 ? "" : "s");
     }
     if (count_of(all, REACTION_NOT_REACHED) > 0) {
         report_pass_line(file,
                          "not tested",
-                         "%zu of the cells, whose runs did not reach their failure",
+                         "%zu of the fault cases, whose runs did not reach their failure",
                          count_of(all, REACTION_NOT_REACHED));
     }
     print_gaps(file, checklist);
@@ -385,7 +385,7 @@ void report_checklist_text(FILE *file, const struct report_checklist *checklist)
                 print_reaction(file, call, reaction, true);
             } else if (count_of(call, reaction) > 0) {
                 (void)fprintf(file,
-                              "    %-*s%zu of the cells\n",
+                              "    %-*s%zu of the fault cases\n",
                               INDENT - 4,
                               reactions[reaction].name,
                               count_of(call, reaction));

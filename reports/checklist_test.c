@@ -72,7 +72,8 @@ static void a_pass_counts_only_the_cells_that_met_their_failure(void **state)
     assert_non_null(strstr(text, "duplicates: by a retry after http_429\n"));
     assert_null(strstr(text, "these events"));
     render(report_checklist_summary, text);
-    assert_non_null(strstr(text, "not tested: 1 of those failures, 1 as outages, 1 of the cells"));
+    assert_non_null(
+        strstr(text, "not tested: 1 of those failures, 1 as outages, 1 of the fault cases"));
     assert_null(strstr(text, "writer <b>"));
 }
 

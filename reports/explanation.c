@@ -113,7 +113,7 @@ static void print_twin(FILE *file, const struct report_explanation *explanation)
         (void)fprintf(file, "no run near it passes\n");
         return;
     }
-    (void)fprintf(file, "it passes %s; there the two runs part:\n", explanation->twin);
+    (void)fprintf(file, "it passes %s; the two runs first differ here:\n", explanation->twin);
     for (size_t i = 0; i < explanation->fails_count; i++) {
         print_line(file, "  fails:  ", explanation->fails[i]);
     }

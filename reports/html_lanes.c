@@ -465,7 +465,7 @@ static void draw_gaps(const struct picture *picture, size_t row)
         y -= GAP_HEIGHT;
     }
     if (row == picture->timeline->parting) {
-        draw_note(picture, y, "pa", "here the two runs part");
+        draw_note(picture, y, "pa", "the two runs first differ here");
     }
 }
 
@@ -585,7 +585,7 @@ static void write_figure(FILE *file,
     html_text(file, timeline->title);
     if (timeline->requests_left_out > 0) {
         (void)fprintf(file,
-                      " <span class=\"aside\">%zu request%s not about it %s left out</span>",
+                      " <span class=\"aside\">%zu unrelated request%s %s left out</span>",
                       timeline->requests_left_out,
                       timeline->requests_left_out == 1 ? "" : "s",
                       timeline->requests_left_out == 1 ? "is" : "are");

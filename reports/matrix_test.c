@@ -254,7 +254,7 @@ static void lanes_show_what_was_done_and_what_was_learnt(void **state)
     must_say(text, "&lt;it&gt; exists: this");
     must_say(text, ">a&amp;b<");
     must_say(text, "24 h 9 min later");
-    must_say(text, "here the two runs part");
+    must_say(text, "the two runs first differ here");
     must_say(text, "<path class=\"an da\"");
     must_say(text, ">?</text>");
     must_say(text, "<strong>(choice 1)</strong>");

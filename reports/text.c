@@ -756,9 +756,10 @@ void report_text_entry(FILE *file, const struct report_entry *entry)
         (void)fprintf(
             file, "was %s, is %s", report_verdict_name(entry->was), report_verdict_name(entry->is));
     }
-    (void)fprintf(file, ", aligned %" PRIu32 "/%" PRIu32, entry->aligned, entry->entries);
+    (void)fprintf(
+        file, ", %" PRIu32 " of %" PRIu32 " choices applied", entry->aligned, entry->entries);
     if (entry->drifted > 0) {
-        (void)fprintf(file, ", drifted %" PRIu32, entry->drifted);
+        (void)fprintf(file, ", %" PRIu32 " at another point", entry->drifted);
     }
     (void)fputc('\n', file);
     if (entry->state == REPORT_ENTRY_CHANGED) {

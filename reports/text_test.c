@@ -386,7 +386,7 @@ static void an_entry_tells_what_changed_and_how_to_keep_it(void **state)
     report_text_entries(file, &entry, 1);
     read_text(file, text);
     assert_string_equal(text,
-                        "a.tape: moved: fails, aligned 3/4\n"
+                        "a.tape: moved: fails, 3 of 4 choices applied\n"
                         "  broken: ownership: record 3: lost\n"
                         "  near it: found after 12 runs, 1 step away\n"
                         "  - site/writer0#1 = a (1/2)\n"

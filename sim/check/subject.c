@@ -108,17 +108,17 @@ static void settle_worker_budget(struct options *options, const struct sink_type
     }
     if (options->given[OPTION_QUICK]) {
         (void)fprintf(stderr,
-                      "  budget       %u cells%s, in %s time (--quick)\n",
+                      "  budget       %u fault cases%s, in %s time (--quick)\n",
                       (unsigned)worker_quick_cell_budget(worker_terms_of(sink)),
                       options->given[OPTION_CHECKLIST] ? "" : " and a few seeds",
                       engine->has_virtual_time ? "virtual" : "real");
     } else if (!options->given[OPTION_ALL_CELLS]) {
-        (void)fprintf(
-            stderr,
-            "  budget       %u cells and %u seeds, in %s time (--all-cells and --seeds raise it)\n",
-            (unsigned)worker_cell_budget(worker_terms_of(sink)),
-            options->given[OPTION_CHECKLIST] ? 0 : (unsigned)engine->seeds_default,
-            engine->has_virtual_time ? "virtual" : "real");
+        (void)fprintf(stderr,
+                      "  budget       %u fault cases and %u seeds, in %s time (--all-cells and "
+                      "--seeds raise it)\n",
+                      (unsigned)worker_cell_budget(worker_terms_of(sink)),
+                      options->given[OPTION_CHECKLIST] ? 0 : (unsigned)engine->seeds_default,
+                      engine->has_virtual_time ? "virtual" : "real");
     }
 }
 

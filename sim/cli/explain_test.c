@@ -24,7 +24,7 @@ static void it_fits_a_screen_and_says_all_parts(void **state)
         "decided at event ",
         "after it, every continuation with at most one other choice fails: all ",
         "the last chance: choice 1 itself, not made\n",
-        "it passes without choice 1; there the two runs part:\n  fails:  #",
+        "it passes without choice 1; the two runs first differ here:\n  fails:  #",
         "\n  passes: #",
         " --tape minimal.tape --trace\n",
     };

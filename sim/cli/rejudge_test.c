@@ -20,7 +20,7 @@ static void every_kept_tape_is_in_step_and_as_it_was(void **state)
     workshop_must(workshop, "\"$SINKPROOF\" rejudge --strict", 0);
     workshop_says(workshop, " 0 changed, 0 moved, 0 differs, 0 stale");
     workshop_must(workshop, "\"$SINKPROOF\" replay " WITNESS, 0);
-    workshop_says(workshop, "same: fails, aligned 2/2");
+    workshop_says(workshop, "same: fails, 2 of 2 choices applied");
 }
 
 /* Goal: a failure whose draws moved is found near its tape, is not silently green where strictness is
@@ -32,7 +32,7 @@ static void a_failure_that_moved_is_found_and_can_be_kept(void **state)
                   "sed 's/writer0#1 = /writer0#4 = /; s/writer0#3 = /writer0#7 = /' " WITNESS
                   " >it.tape && \"$SINKPROOF\" rejudge it.tape",
                   0);
-    workshop_says(workshop, "it.tape: moved: fails, aligned 0/2");
+    workshop_says(workshop, "it.tape: moved: fails, 0 of 2 choices applied");
     workshop_says(workshop, "near it: found after ");
     workshop_says(workshop, "  - cloudtasks.create.fate/writer0#4 = request_lost (1/24)\n");
     workshop_says(workshop, "rejudge --update it.tape");
@@ -55,7 +55,7 @@ static void a_mended_bug_keeps_its_tape_by_alignment(void **state)
                   "sed 's/committer0#3 = /committer2#3 = /' " MENDED
                   " >it.tape && \"$SINKPROOF\" rejudge it.tape",
                   0);
-    workshop_says(workshop, "it.tape: moved: holds, aligned 3/4");
+    workshop_says(workshop, "it.tape: moved: holds, 3 of 4 choices applied");
     workshop_says(workshop, "  + cloudtasks.create.fate/committer");
 }
 
@@ -67,7 +67,7 @@ static void what_is_nowhere_near_is_stale(void **state)
                   "sed 's/committer0#3 = /committer9#900 = /' " MENDED
                   " >it.tape && cp it.tape before && \"$SINKPROOF\" rejudge --update it.tape",
                   1);
-    workshop_says(workshop, "it.tape: stale: holds, aligned 3/4");
+    workshop_says(workshop, "it.tape: stale: holds, 3 of 4 choices applied");
     workshop_says(workshop, "nothing found");
     workshop_must(workshop, "cmp it.tape before", 0);
     workshop_must(workshop, "\"$SINKPROOF\" rejudge --attempts 5 it.tape", 1);
@@ -84,7 +84,7 @@ static void verdicts_that_differ_are_told(void **state)
                   " \"$SINKPROOF\" rejudge --without-oracle effectively-once --json it.json"
                   " it.tape other.tape",
                   1);
-    workshop_says(workshop, "it.tape: differs: was fails, is holds, aligned 2/2");
+    workshop_says(workshop, "it.tape: differs: was fails, is holds, 2 of 2 choices applied");
     workshop_says(workshop, "2 entries: 0 same, 1 changed, 0 moved, 1 differs, 0 stale");
     const char *json = workshop_read(workshop, "it.json");
     assert_non_null(strstr(json, "\"was\": \"fails\""));
@@ -145,7 +145,7 @@ static void what_shrink_writes_is_an_entry(void **state)
                   " printf '\\000\\002\\000\\040\\003\\000\\000\\003' >>found &&"
                   " \"$SINKPROOF\" replay cloudtasks/at-least-once-ct-al-2-small --fuzz found",
                   0);
-    workshop_says(workshop, "aligned 2/2");
+    workshop_says(workshop, "2 of 2 choices applied");
     workshop_must(workshop,
                   "\"$SINKPROOF\" shrink cloudtasks/at-least-once-ct-al-2-small --fuzz found"
                   " -o that.tape && \"$SINKPROOF\" rejudge --strict that.tape",

@@ -83,8 +83,8 @@ static void check_regression(const struct job *job)
     if (scenario->strict_tape &&
         (alignment->aligned != alignment->entries || alignment->drifted != 0)) {
         complaint = text_format(&job->session->texts,
-                                "the tape in step with the run: aligned %" PRIu32 "/%" PRIu32
-                                ", drifted %" PRIu32,
+                                "the tape in step with the run: %" PRIu32 " of %" PRIu32
+                                " choices applied, %" PRIu32 " at another point",
                                 alignment->aligned,
                                 alignment->entries,
                                 alignment->drifted);

@@ -62,7 +62,7 @@ static const char *parting_of(struct text_pool *texts, struct row_path own, stru
     if (at == STEPS_MAX || (at == own.count && at == twin.count)) {
         return NULL;
     }
-    const char *here = at < own.count ? own.steps[at].sentence : "nothing more happens to it";
+    const char *here = at < own.count ? own.steps[at].sentence : "no further step follows";
     if (at > 0 && at < own.count && own.steps[at].kind == HOST_RECORD) {
         here = text_format(texts, "%s again", here);
     }

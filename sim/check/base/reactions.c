@@ -105,19 +105,19 @@ static const char *
 sentence_of(struct text_pool *texts, const struct worse_cell *cells, uint32_t count, uint32_t index)
 {
     const struct report_cell *shown = &cells[index].cell->shown;
-    return text_format(texts,
-                       "When %s meets %s %s, the reaction is \"%s\", and the base's was \"%s\".%s",
-                       shown->call,
-                       failure_of(texts, cells[index].cell),
-                       shown->moment,
-                       report_reaction_name(shown->reaction),
-                       report_reaction_name(cells[index].before),
-                       count == 1
-                           ? ""
-                           : text_format(texts,
-                                         " It is worse in %" PRIu32 " cells of the checklist%s.",
-                                         count,
-                                         further_failures(texts, cells, count, cells[index].cell)));
+    return text_format(
+        texts,
+        "When %s meets %s %s, the reaction is \"%s\", and the base's was \"%s\".%s",
+        shown->call,
+        failure_of(texts, cells[index].cell),
+        shown->moment,
+        report_reaction_name(shown->reaction),
+        report_reaction_name(cells[index].before),
+        count == 1 ? ""
+                   : text_format(texts,
+                                 " It is worse in %" PRIu32 " fault cases of the checklist%s.",
+                                 count,
+                                 further_failures(texts, cells, count, cells[index].cell)));
 }
 
 static void ask_about_call(struct check *check, const struct worse_cell *cells, uint32_t count)

@@ -141,7 +141,7 @@ static bool take_job(void *context, uint64_t index, const struct stage_outcome *
     if (obstacle != NULL && job->lead_or_null == NULL && (is_usual || !checklist->is_broken)) {
         checklist->gaps[checklist->gap_count++] =
             text_format(checklist->cells.texts,
-                        "cells of the checklist's job%s%s, which %s",
+                        "fault cases of the checklist's job%s%s, which %s",
                         space_before(job->name),
                         job->name,
                         obstacle);

@@ -70,7 +70,7 @@ static bool take(void *context, uint64_t index, const struct stage_outcome *outc
 
 enum status failing_cells_run(struct stages *stages, struct failing_cell *cells, size_t count)
 {
-    const struct stage_batch batch = {.title = "failing cells",
+    const struct stage_batch batch = {.title = "failing fault cases",
                                       .count = count,
                                       .context = cells,
                                       .describe = describe,

@@ -129,7 +129,7 @@ enum status remedies_screen(struct remedy_outcome *outcome_or_null, struct stage
     if (output != NULL) {
         report_pass_line(output,
                          "result",
-                         "%zu of %zu failing cells still fail%s",
+                         "%zu of %zu fault cases still fail%s",
                          failing,
                          screening->count,
                          screening->is_hopeless ? "" : "; checking the other runs");

@@ -102,7 +102,7 @@ const char *pacing_left_out(const struct pacing *pacing)
         const char *before;
         const char *noun;
         uint32_t runs_of_each;
-    } words[SOURCE_COUNT] = {[SOURCE_CHECKLIST] = {"about ", "cell", 1},
+    } words[SOURCE_COUNT] = {[SOURCE_CHECKLIST] = {"about ", "fault case", 1},
                              [SOURCE_SEEDS] = {"", "seed", 1},
                              [SOURCE_WINDOWS] = {"", "recovery window", PACING_RUNS_OF_WINDOW}};
     struct text_pool *texts = &pacing->stages->generator->session->texts;

@@ -54,7 +54,7 @@ static void fill_untested(struct generator *generator, struct report_scope *scop
                                 : "";
     const char *quick =
         generator->session->options->given[OPTION_QUICK]
-            ? "most cells and seeds, long jobs, and recovery windows that you do not "
+            ? "most fault cases and seeds, long jobs, and recovery windows that you do not "
               "require (a check without --quick has them)\n"
             : "";
     scope->gaps = lines_of(texts,

@@ -67,7 +67,7 @@ static void a_witness_has_its_story_its_lanes_and_its_twin(void **state)
         "injected: crash, for 24 h 10 min",
         "was created again for record 1",
         "(decisive)",
-        "here the two runs part",
+        "the two runs first differ here",
         "record 1 was written 2 times",
         "the run ends, and nothing of it is broken",
     };
