@@ -97,10 +97,3 @@ def test_the_reader_knows_every_premise() -> None:
 )
 def test_exactly_the_true_facts_hold(run: tuple[str, int, int, int], facts: str) -> None:
     assert holding(*run) == set(facts.split())
-
-
-def test_each_known_bug_of_a_library_declares_a_premise() -> None:
-    """Steps and other remedies do not compile without one."""
-    entries = Path("reports/story/cause/hazard.c").read_text().split("[HAZARD_")[3:]
-    assert entries
-    assert all("NEEDS(" in each for each in entries)

@@ -74,7 +74,7 @@ def file_of(step):
 
 def test_every_remedy_has_a_pair():
     assert WORDS and HAZARDS
-    assert set(PAIRS) == set(TEXTS) | set(HAZARDS)
+    assert set(PAIRS) == set(TEXTS)
 
 
 @pytest.mark.parametrize("name", PAIRS)

@@ -17,8 +17,7 @@ static struct blamed_call blame(const struct analysis *analysis, uint32_t call, 
 /* The call of write that is in progress at an entry, or NO_POSITION. */
 static uint32_t write_at(const struct traced_run *run, uint32_t position)
 {
-    const uint32_t last =
-        LAST(run, 0, position, .kind = HOST_RECORD, .or_kind = HOST_ACCEPTED, .by = position);
+    const uint32_t last = LAST(run, 0, position, KINDS(HOST_RECORD, HOST_ACCEPTED), .by = position);
     return trace_entry(run, last)->kind == HOST_RECORD ? chain_call_before(run, position)
                                                        : NO_POSITION;
 }

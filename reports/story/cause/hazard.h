@@ -1,12 +1,10 @@
 /* Hazards are known bugs of the client libraries that sinks and workers use. A run is matched by what its
- * journal and log show.
+ * journal and log show, and remedies.def has their remedies.
  *
  * For example, a stalled consumer that only asks for metadata over a slow link has met
  * HAZARD_ENDLESS_COMMIT. */
 #ifndef REPORTS_STORY_CAUSE_HAZARD_H
 #define REPORTS_STORY_CAUSE_HAZARD_H
-
-#include "reports/story/facts/premise.h"
 
 enum hazard {
     HAZARD_NONE = 0,
@@ -22,8 +20,6 @@ enum hazard {
 struct hazard_type {
     const char *ending; /* of a finding's id */
     const char *what;
-    const char *remedy;
-    premise_set premises; /* of the remedy, which is never printed without one */
 };
 
 extern const struct hazard_type hazard_types[HAZARD_COUNT];

@@ -1,16 +1,20 @@
 #include "reports/story/cause/script_testkit.h"
 
 #include "models/failures/catalogue.h"
+#include "reports/story/journal/entries.h"
+#include "scenarios/read/contracts/odd_records.h"
 #include "scenarios/read/services/catalogue.h"
 #include "sim/core/audit.h"
 #include "sim/core/engine/feed_state.h"
 #include "sim/core/engine/group.h"
 #include "sim/core/history/journal_testkit.h"
+#include "sim/core/ledger/oracle_set.h"
 #include "sim/core/link/link_internal.h"
 #include "sim/core/model.h"
 #include "sim/core/outputs.h"
 #include "sim/os/words.h"
 
+#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -47,7 +51,30 @@ static const struct word {
     {"call", HOST_CALL, 0, 0, 0},
     {"close-hangs", HOST_CONTRACT, CONTRACT_CLOSE_UNANSWERED, 0, 0},
     {"leak", HOST_CONTRACT, CONTRACT_LEAK, 0, 0},
+    {"thread-leak", HOST_CONTRACT, CONTRACT_THREAD_GROWTH, 0, HOST_JOB_STARTED},
+    {"connection-leak", HOST_CONTRACT, CONTRACT_CONNECTION_LEAK, 0, 0},
+    {"outage-leak", HOST_CONTRACT, CONTRACT_LEAK, 0, HOST_ACCEPTED},
+    {"not-assigned", HOST_CONTRACT, CONTRACT_NOT_ASSIGNED, 0, 0},
+    {"region-start", HOST_REGION_STARTED, 0, 0, 0},
+    {"region-stop", HOST_REGION_STOPPED, STOP_CAUSE_SINK, 0, 0},
+    {"crash-stop", HOST_JOB_STOPPED, STOP_CAUSE_CRASH, 0, 0},
+    {"fail", HOST_HALF_FAILED, SINK_REASON_NONE, 0, 0},
+    {"open", HOST_OPENED, 0, 0, 0},
+    {"close", HOST_CLOSE, 0, 0, 0},
+    {"closed", HOST_CLOSED, 0, 0, 0},
+    {"zombie-ends", HOST_ZOMBIE_ENDED, 0, 0, 0},
+    {"trigger", HOST_CHECKPOINT_TRIGGERED, 0, 0, 0},
+    {"abort", HOST_CHECKPOINT_ABORTED, ABORT_CAUSE_INJECTED, 0, 0},
+    {"notice", HOST_NOTICE, 0, 0, 0},
+    {"notice-lost", HOST_NOTICE_LOST, 0, 0, 0},
+    {"begin-commit", HOST_COMMIT, 0, 0, 0},
+    {"commit-call", HOST_CALL, HOST_CALL_COMMIT, 0, 0},
+    {"retry-later", HOST_SIGNAL, SINK_SIGNAL_RETRY_LATER, 0, 0},
+    {"not-restored", HOST_NOT_RESTORED, 0, 0, 0},
+    {"record-fails", HOST_RECORD_FAILED, 0, 0, 0},
+    {"upgrade", HOST_CALL, HOST_CALL_UPGRADE, 0, 0},
     /* Kafka Connect */
+    {"seek", HOST_SEEK, 0, 0, 1},
     {"pre-commit", HOST_CALL, HOST_CALL_PRE_COMMIT, 0, 0},
     {"expelled", HOST_EXPELLED, 0, 0, 0},
     {"put-threw", HOST_CALL, HOST_CALL_PUT_THREW, 0, 0},
@@ -68,21 +95,31 @@ static const struct word {
     {"job-restarts", HOST_FLINK_JOB, FLINK_JOB_TASKS_RESTART, 0, 0},
     {"job-submitted", HOST_FLINK_JOB, FLINK_JOB_SUBMITTED, 0, 0},
     {"job-ends", HOST_FLINK_JOB, FLINK_JOB_FAILS_TERMINALLY, 0, 1},
+    {"job-is-resubmitted", HOST_FLINK_JOB, FLINK_JOB_FAILS_TERMINALLY, 0, 0},
+    {"job-timers", HOST_FLINK_JOB, FLINK_JOB_FIRES_TIMERS, 0, 0},
     {"job-late", HOST_FLINK_JOB, FLINK_JOB_DROPS_LATE_ROWS, 0, 0},
     {"job-expires", HOST_FLINK_JOB, FLINK_JOB_STATE_EXPIRES, 0, 0},
-    /* Faults. Only "inject" hits the current request. */
+    /* Faults. Only "inject" and "outage" hit the current request. */
     {"inject", HOST_INJECTED, FAULT_AMBIGUOUS, 0, 0},
     {"unreachable", HOST_INJECTED, FAULT_REFUSED, 0, 0},
     {"slow-lookup", HOST_INJECTED, FAULT_LATENCY, 0, 503},
     {"slow-write", HOST_INJECTED, FAULT_LATENCY, 0, 0},
     {"suspend", HOST_INJECTED, FAULT_LATENCY, 0, FEED_SIGSTOP},
     {"no-memory", HOST_INJECTED, FAULT_MEMORY, 0, 0},
+    {"crash", HOST_INJECTED, FAULT_CRASH, 0, 0},
+    {"outage", HOST_INJECTED, FAULT_OUTAGE, 0, 0},
     {"kill", HOST_CRASHED, 0, 0, 0},
     /* Requests and responses */
     {"send", WIRE_ISSUED, 0, 0, 0},
     {"get", WIRE_ISSUED, 0, PRINT_READS, 0},
     {"delete", WIRE_ISSUED, 0, PRINT_DELETES, 0},
     {"COMMIT", WIRE_ISSUED, 0, PRINT_COMMITS, 0},
+    {"upload", WIRE_ISSUED, 0, PRINT_UPLOADS, 0},
+    {"response-lost", WIRE_DROPPED, 0, 0, 0},
+    {"committed", WIRE_ANSWERED, PORT_OK, PRINT_COMMITS, 0},
+    {"rolled-back", WIRE_ANSWERED, PORT_OK, PRINT_ROLLS_BACK, 0},
+    {"times-out", WIRE_ANSWERED, PORT_DEADLINE_EXCEEDED, 0, 0},
+    {"conflicts", WIRE_ANSWERED, PORT_FAILED_PRECONDITION, 0, 0},
     {"cancel", WIRE_CANCELLED, 0, 0, 0},
     {"ok", WIRE_ANSWERED, PORT_OK, 0, 0},
     {"autocommitted", WIRE_ANSWERED, PORT_OK, PRINT_AUTOCOMMITS, 0},
@@ -104,6 +141,8 @@ static const struct word {
     {"remove", WORLD_REMOVED, 0, 0, 0},
     {"omit", WORLD_REFUSED, PORT_FAILED_PRECONDITION, 0, 0},
     {"swallow", WORLD_REFUSED, PORT_DATA_LOSS, 0, 0},
+    {"unpublish", WORLD_HIDDEN, 0, 0, 0},
+    {"changed", WORLD_CHANGED, 0, 0, 0},
     {"expire", WORLD_EXPIRED, 0, 0, 0},
 };
 
@@ -116,6 +155,14 @@ static const struct {
     {"prints-exception",
      ASIDE_OUTPUT,
      "Traceback (most recent call last):\n  File \"app.py\", line 1, in run\nTimeoutError: late\n"},
+    {"prints-warning", ASIDE_OUTPUT, "WARNING it is slow\n"},
+    {"prints-nested",
+     ASIDE_OUTPUT,
+     "Traceback (most recent call last):\n  File \"app.py\", line 1, in run\n"
+     "RuntimeError: Spanner does not support nested transactions\n"},
+    {"calls-load", ASIDE_LIBRARY_CALL, "load_table_from_json"},
+    {"uses-kafkajs", ASIDE_LIBRARY_CALL, "kafkajs"},
+    {"throws-in-flush", ASIDE_THROWN, "flush"},
     {"calls-subscribe", ASIDE_READ_CALL, ""},
     {"calls-release", ASIDE_RELEASE_CALL, ""},
     {"calls-queue", ASIDE_QUEUE_CALL, "app.py:7"},
@@ -167,11 +214,29 @@ struct script {
         uint32_t decided; /* If it is 0, the oracle decides at the last entry. */
         uint32_t subtask;
         uint16_t attempt;
+        uint16_t starts;
+        struct choice choice;
+        struct result result;
         bool is_committing;
         bool is_elsewhere;
         bool has_offsets;
     } state;
 };
+
+enum finding_class script_class(struct bytes name)
+{
+    static const char *const names[] = {
+#define X(constant, ...) [constant] = &#constant[sizeof "FINDING"],
+#include "sim/core/ledger/finding_classes.def"
+#undef X
+    };
+    enum finding_class class = FINDING_CLASS_COUNT - 1;
+    while (class != FINDING_NONE && !words_equal(name, names[class])) {
+        class --;
+    }
+    CHECK(class != FINDING_NONE || words_equal(name, "NONE"));
+    return class;
+}
 
 struct script *script_create(void)
 {
@@ -233,7 +298,11 @@ static lane lane_of(const struct script_state *state, uint8_t kind)
     if (strncmp(journal_kind_name(kind), "world", 5) == 0) {
         return lane_make(LANE_SERVICE, 0);
     }
-    if (kind == HOST_JOB_STARTED || kind == HOST_CHECKPOINT_COMPLETED) {
+    if (IS_ONE_OF(kind,
+                  HOST_JOB_STARTED,
+                  HOST_CHECKPOINT_TRIGGERED,
+                  HOST_CHECKPOINT_COMPLETED,
+                  HOST_CHECKPOINT_ABORTED)) {
         return lane_make(LANE_COORDINATOR, 0);
     }
     return lane_make(state->is_committing ? LANE_COMMITTER : LANE_WRITER, state->subtask);
@@ -248,11 +317,15 @@ add_entry(struct script *script, const struct word *word, struct bytes digits, c
     const bool is_of_job = lane_kind_of(lane_of(state, kind)) == LANE_COORDINATOR;
     const bool is_effect = lane_kind_of(lane_of(state, kind)) == LANE_SERVICE;
     const bool is_wire = strncmp(journal_kind_name(kind), "wire", 4) == 0;
-    const bool has_checkpoint = is_of_job || kind == HOST_BARRIER || kind == HOST_BARRIER_DONE;
+    const bool has_checkpoint =
+        is_of_job || IS_ONE_OF(kind, HOST_BARRIER, HOST_BARRIER_DONE, HOST_REGION_STARTED);
     const bool is_fault = kind == HOST_INJECTED;
     const uint32_t count = ++state->world.kind_counts[kind];
-    state->attempt = kind == HOST_JOB_STARTED ? (uint16_t)count : state->attempt;
-    state->is_committing = kind == HOST_COMMIT_REQUEST || (state->is_committing && !is_of_job);
+    state->starts += IS_ONE_OF(kind, HOST_JOB_STARTED, HOST_REGION_STARTED);
+    state->attempt =
+        IS_ONE_OF(kind, HOST_JOB_STARTED, HOST_REGION_STARTED) ? state->starts : state->attempt;
+    state->is_committing =
+        IS_ONE_OF(kind, HOST_COMMIT, HOST_COMMIT_REQUEST) || (state->is_committing && !is_of_job);
     if (kind == WIRE_ISSUED) {
         state->request = count;
         state->method = method_named(state, text);
@@ -273,7 +346,8 @@ add_entry(struct script *script, const struct word *word, struct bytes digits, c
                                  .meaning = word->meaning,
                                  .generation = state->journal.count};
     const char *failure = word->code == FAULT_REFUSED ? "connection_refused" : text;
-    const bool has_request = is_effect || is_wire || (is_fault && word->code == FAULT_AMBIGUOUS);
+    const bool has_request =
+        is_effect || is_wire || (is_fault && IS_ONE_OF(word->code, FAULT_AMBIGUOUS, FAULT_OUTAGE));
     const char *resource = state->is_elsewhere ? "other" : "place";
     const struct journal_entry entry = {
         .time = state->now,
@@ -287,7 +361,7 @@ add_entry(struct script *script, const struct word *word, struct bytes digits, c
         .checkpoint = kind == HOST_BARRIER_DONE && number == 0 ? UINT32_MAX
                       : has_checkpoint                         ? number
                                                                : 0,
-        .identity = kind == HOST_STAGED || kind == HOST_COMMIT_REQUEST ? number + 1 : 0,
+        .identity = IS_ONE_OF(kind, HOST_STAGED, HOST_COMMIT_REQUEST, HOST_SIGNAL) ? number + 1 : 0,
         .generation = is_fault ? tag_of_failure(state, failure) : 0,
         .a = kind == HOST_JOB_STARTED ? 1 : 0,
         .b = word->b,
@@ -323,6 +397,27 @@ static bool set_program(struct script_state *state, struct bytes word)
         state->rows[0].is_behind_latest = true;
     } else if (words_equal(word, "near-keys")) {
         feed->plan.has_near_keys = true;
+    } else if (words_equal(word, "kafka") || words_equal(word, "function")) {
+        feed->source.kind = words_equal(word, "kafka") ? FEED_TOPIC : FEED_FUNCTION;
+    } else if (words_equal(word, "no-source") || words_equal(word, "tasks")) {
+        feed->source.kind = words_equal(word, "tasks") ? FEED_TASKS : FEED_NONE;
+    } else if (words_equal(word, "restart-helped")) {
+        feed->outcome.needed_restart = feed->seen.was_restarted = true;
+    } else if (words_equal(word, "unreleased")) {
+        feed->seen.waiting = feed->seen.first_left = 0;
+        feed->seen.unreleased = 2;
+    } else if (words_equal(word, "odd")) {
+        state->records[0].oddity = ODD_NONE + 1;
+    } else if (words_equal(word, "bad")) {
+        state->records[0].traits = 1;
+    } else if (words_equal(word, "values")) {
+        for (size_t i = 0; i < RECORDS; i++) {
+            state->records[i].record.value = BYTES_LITERAL("{\"n\": 1}");
+        }
+    } else if (words_equal(word, "bigquery")) {
+        state->service.type = catalogue_model(BYTES_LITERAL("bigquery"));
+    } else if (words_equal(word, "full")) {
+        state->transcript->is_full = true;
     } else if (words_equal(word, "equal")) {
         state->log.equal_payloads = true;
     } else if (words_equal(word, "sql")) {
@@ -348,6 +443,18 @@ static bool set_finding(struct script_state *state, struct bytes word, const cha
         add_detail(state)->data = bytes_of_text(text); /* of the thread that hangs */
     } else if (words_equal(word, "no-record")) {
         finding->record = 0;
+    } else if (words_equal(word, "of-second")) {
+        finding->record = 2;
+    } else if (words_equal(word, "readers")) {
+        finding->reader_class = 1;
+    } else if (words_equal(word, "cut-short")) {
+        state->result.end = RUN_END_COMPLETE + 1;
+    } else if (words_equal(word, "also")) {
+        /* An oracle reports another violation at the previous entry. */
+        struct judge_log *all = &state->transcript->violations;
+        all->items[all->count++] =
+            (struct judge_logged){.type = oracle_types[0], .finding = *finding};
+        all->items[all->count - 1].finding.class = (uint8_t)script_class(bytes_of_text(text));
     } else if (words_equal(word, "by-other")) {
         finding->other = 2;
     } else if (words_equal(word, "place")) {
@@ -384,6 +491,46 @@ static bool set_previous(struct script_state *state, struct bytes word)
     return true;
 }
 
+/* So do these, which set its other members. */
+static bool set_details(struct script *script, struct bytes word, const char *text)
+{
+    struct script_state *state = &script->state;
+    struct transcript_detail *detail = &state->transcript->details[state->transcript->count - 1];
+    const uint32_t last = state->journal.count - 1;
+    struct journal_entry *entry = &state->journal.chunks[0][last];
+    if (words_equal(word, "differs")) {
+        entry->value = last; /* Its bytes are those of no other entry. */
+    } else if (words_equal(word, "named")) {
+        entry->identity = (uint64_t)text[0];
+    } else if (words_equal(word, "like-first")) {
+        entry->value = entry->a = 1; /* The stored value is a wrong one of record 1. */
+    } else if (words_equal(word, "outcome-unknown")) {
+        entry->a = PORT_OUTCOME_UNKNOWN;
+    } else if (words_equal(word, "rescaled")) {
+        entry->a = 2;
+    } else if (words_equal(word, "for-not-found")) {
+        entry->a = PORT_NOT_FOUND;
+    } else if (words_equal(word, "for-a-minute")) {
+        entry->a = MINUTES(1);
+    } else if (words_equal(word, "next-offset")) {
+        detail->message.offset = 1;
+    } else if (words_equal(word, "text")) {
+        detail->message.text = text;
+    } else if (words_equal(word, "names")) {
+        detail->message.names = text;
+    } else if (words_equal(word, "data")) {
+        detail->data = bytes_of_text(text);
+    } else if (words_equal(word, "sender")) {
+        detail->sender_or_null = text_format(&script->texts, "%u:%s", state->subtask, text);
+    } else if (words_equal(word, "exception")) {
+        detail->data = bytes_of_text(
+            text_format(&script->texts, "%s\n\tat a.b.Writer.flush(Writer.java:7)\n", text));
+    } else {
+        return false;
+    }
+    return true;
+}
+
 /* The remaining words with a plus change the entries that follow. */
 static void set_next(struct script_state *state, struct bytes word)
 {
@@ -401,6 +548,8 @@ static void set_next(struct script_state *state, struct bytes word)
         state->request = 0;
     } else if (words_equal(word, "later")) {
         state->now += SECONDS(10);
+    } else if (words_equal(word, "much-later")) {
+        state->now += MINUTES(60);
     } else if (words_equal(word, "at-once")) {
         state->now = journal_at(&state->journal, state->journal.count - 1)->time;
     } else if (words_equal(word, "elsewhere") || words_equal(word, "here")) {
@@ -410,9 +559,11 @@ static void set_next(struct script_state *state, struct bytes word)
         state->is_elsewhere = true;
         state->world.outputs_seen.others[0] = world_resource(&state->world, BYTES_LITERAL("other"));
         state->world.outputs_seen.other_count = 1;
-    } else if (words_equal(word, "warn")) {
+    } else if (words_equal(word, "warn") || words_equal(word, "warn-slow")) {
         state->transcript->warnings[state->transcript->warning_count++] =
-            (struct transcript_warning){state->journal.count, "WARN cannot convert a row"};
+            (struct transcript_warning){state->journal.count,
+                                        words_equal(word, "warn") ? "WARN cannot convert a row"
+                                                                  : "WARN it is slow"};
     } else {
         CHECK(words_equal(word, "holder"));
         struct transcript_detail *detail = add_detail(state);
@@ -439,6 +590,15 @@ static bool add_aside(struct script_state *state, struct bytes word)
     return false;
 }
 
+static struct bytes take_digits(struct bytes *word)
+{
+    const size_t size = word->size;
+    while (word->size > 0 && isdigit(word->data[word->size - 1])) {
+        word->size--;
+    }
+    return (struct bytes){word->data + word->size, size - word->size};
+}
+
 static void add_word(struct script *script, struct bytes rest)
 {
     struct script_state *state = &script->state;
@@ -446,15 +606,16 @@ static void add_word(struct script *script, struct bytes rest)
     const char *text = text_copy(&script->texts, rest);
     if (words_skip(&word, "+")) {
         if (!set_program(state, word) && !set_finding(state, word, text) &&
-            !set_previous(state, word)) {
+            !set_previous(state, word) && !set_details(script, word, text)) {
             set_next(state, word);
         }
     } else if (!add_aside(state, word)) {
+        const struct bytes digits = take_digits(&word);
         size_t i = 0;
-        while (!words_skip(&word, words[i].name)) {
+        while (!words_equal(word, words[i].name)) {
             CHECK(++i < ARRAY_COUNT(words));
         }
-        add_entry(script, &words[i], word, text);
+        add_entry(script, &words[i], digits, text);
     }
 }
 
@@ -483,6 +644,8 @@ static void begin_run(struct script *script, enum finding_class class)
     state->method = method_named(state, "");
     state->link.options.failures.catalogue_or_null = &failure_catalogue;
     state->outputs = (struct outputs){.destinations = &destination, .destination_count = 1};
+    state->result.end = RUN_END_COMPLETE;
+    state->world.choice = &state->choice;
     state->world.sched = &state->sched;
     state->world.services = &state->service;
     state->world.link = &state->link;
@@ -508,6 +671,10 @@ struct scripted_run script_play(struct script *script, enum finding_class class,
         state->finding.position =
             state->decided == UINT32_MAX ? state->journal.count : state->decided;
     }
-    return (struct scripted_run){{&script->texts, &state->world, state->transcript},
-                                 &state->finding};
+    struct judge_log *all = &state->transcript->violations;
+    all->items[all->count++] =
+        (struct judge_logged){.type = oracle_types[0], .finding = state->finding};
+    state->result.findings[state->result.finding_count++].finding = all->items[0].finding;
+    return (struct scripted_run){
+        {&script->texts, &state->world, state->transcript}, &state->finding, &state->result};
 }

@@ -11,13 +11,18 @@
 #define REPORTS_STORY_CAUSE_SCRIPT_TESTKIT_H
 
 #include "reports/story/journal/transcript.h"
+#include "sim/core/result.h"
 
 struct script;
 
 struct scripted_run {
     struct traced_run run;
     const struct finding *finding;
+    const struct result *result; /* with the first violation */
 };
+
+/* "LOSS" gives FINDING_LOSS. */
+enum finding_class script_class(struct bytes name);
 
 struct script *script_create(void);
 void script_destroy(struct script *script);

@@ -21,17 +21,6 @@ static const char *const of_worker[STEP_KIND_COUNT] = {
                           "yet flushed or committed"),
     [STEP_COMMIT_INCOMPLETE] =
         "messages were {released}, but the last flush or commit before that did not include them",
-    [STEP_ACKNOWLEDGED_EARLY] = "messages were {released} before they were stored",
-    [STEP_SKIPPED_AT_REDELIVERY] = ("messages were delivered again after their write had failed, "
-                                    "and were then {released} without another write"),
-    [STEP_ACKNOWLEDGED_UNSENT] = "messages were {released}, and the worker never wrote them",
-    [STEP_UNSENT_AFTER_ERROR] =
-        "a request failed before the write, and the messages were {released} without one",
-    [STEP_TAKEN_FOR_DONE] =
-        "a message came again after some of its writes, and was {released} without the others",
-    [STEP_PART_IGNORED] = "one of a message's writes failed, and the message was {released}",
-    [STEP_PARTLY_STORED] = "a message was {released}, and has only some of its effects",
-    [STEP_SHORT_TOTAL] = "a sum or a count lacks messages that were {released}",
     [STEP_REPLAYED] = "messages that were delivered again were stored a second time",
     [STEP_RESTORED] = "a restarted worker repeated a commit, and both took effect",
     [STEP_ZOMBIE] = "two instances both stored the messages",

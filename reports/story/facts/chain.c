@@ -443,7 +443,7 @@ static uint32_t origin_of(const struct traced_run *run, uint32_t position)
         return position;
     }
     const lane committer = lane_make(LANE_COMMITTER, lane_index_of(failure->lane));
-    FOR_EACH_BACK (at, run, 0, position, .kind = WIRE_ANSWERED, .or_kind = HOST_CALL) {
+    FOR_EACH_BACK (at, run, 0, position, KINDS(WIRE_ANSWERED, HOST_CALL)) {
         const struct journal_entry *entry = trace_entry(run, at);
         if (entry->attempt == failure->attempt &&
             IS_ONE_OF(entry->lane, failure->lane, committer)) {
@@ -485,10 +485,9 @@ void chain_add_zombies(const struct traced_run *run, struct chain *chain)
 void chain_add_calls(const struct traced_run *run, struct chain *chain)
 {
     const uint32_t end = run->world->kind_counts[HOST_CALL] == 0 ? 0 : NO_POSITION;
-    FOR_EACH (at, run, 0, end, .among = chain->has) {
-        if (IS_ONE_OF(trace_entry(run, at)->kind, WIRE_ISSUED, HOST_STAGED, HOST_HALF_FAILED)) {
-            chain_add_entry(chain, chain_call_before(run, at));
-        }
+    FOR_EACH (
+        at, run, 0, end, KINDS(WIRE_ISSUED, HOST_STAGED, HOST_HALF_FAILED), .among = chain->has) {
+        chain_add_entry(chain, chain_call_before(run, at));
     }
 }
 

@@ -93,7 +93,7 @@ uint32_t history_redelivery(const struct traced_run *run, record_id record, uint
 {
     bool *was_delivered = record_flags(run);
     uint32_t found = 0;
-    FOR_EACH (at, run, 0, end, .kind = HOST_RECORD, .or_kind = HOST_ZOMBIE_RECORD) {
+    FOR_EACH (at, run, 0, end, KINDS(HOST_RECORD, HOST_ZOMBIE_RECORD)) {
         const record_id delivered = trace_entry(run, at)->record;
         found = was_delivered[delivered] ? at : found;
         was_delivered[delivered] = IS_ONE_OF(record, 0, delivered);

@@ -134,13 +134,9 @@ static const char *change_text(const struct traced_run *run, record_id record)
     }
     /* A worker's message is no change of a key. */
     const bool has_kind = !engine_descriptor_of_run(run->world)->fetches_input;
-    return phrase(run,
-                  "{record} %" PRIu32 " %s%s%s%s",
-                  record,
-                  has_kind ? key_history_kind(run, record) : "",
-                  has_kind ? " " : "",
-                  transcript_line(run->texts, value),
-                  is_cut ? "..." : "");
+    const char *kind = has_kind ? phrase(run, "%s ", key_history_kind(run, record)) : "";
+    const char *text = transcript_line(run->texts, value);
+    return phrase(run, "{record} %u %s%s%s", record, kind, text, is_cut ? "..." : "");
 }
 
 static const char *effect_text(const struct traced_run *run, const struct key_effect *effect)
@@ -151,18 +147,13 @@ static const char *effect_text(const struct traced_run *run, const struct key_ef
     const char *place = engine_descriptor_of_run(run->world)->fetches_input
                             ? phrase(run, " in %s", trace_resource(run, entry->resource))
                             : "";
-    return text_format(run->texts,
-                       "%" PRIu64 ".%03" PRIu64 " s  %s%s%s\n",
-                       entry->time / NANOS_PER_S,
-                       entry->time % NANOS_PER_S / NANOS_PER_MS,
-                       effect->record == 0 ? "the key is removed"
-                                           : change_text(run, effect->record),
-                       place,
-                       issued == NO_POSITION ? ""
-                                             : text_format(run->texts,
-                                                           ", by request %" PRIu32 " of %s",
-                                                           entry->request,
-                                                           trace_actor(run, issued)));
+    const char *change =
+        effect->record == 0 ? "the key is removed" : change_text(run, effect->record);
+    const char *sender =
+        is_found(issued)
+            ? phrase(run, ", by request %u of %s", entry->request, trace_actor(run, issued))
+            : "";
+    return phrase(run, "%s  %s%s%s\n", phrase_seconds(run, entry->time), change, place, sender);
 }
 
 const char *key_history_text(const struct traced_run *run, const struct key_history *history)

@@ -55,13 +55,6 @@ static bool restarts(const struct traced_run *run, uint32_t at)
            entry_is(entry, HOST_FLINK_JOB, FLINK_JOB_TASKS_RESTART);
 }
 
-static bool makes_due(const struct traced_run *run, uint32_t at)
-{
-    const uint8_t kind = trace_entry(run, at)->kind;
-    return IS_ONE_OF(kind, HOST_BARRIER, HOST_INPUT_ENDED, HOST_OFFSET_COMMIT, HOST_JOB_FINISHED) ||
-           entry_is(trace_entry(run, at), HOST_FLINK_JOB, FLINK_JOB_CHECKPOINT_BEGINS);
-}
-
 static bool completes_checkpoint(const struct traced_run *run, uint32_t at)
 {
     return trace_entry(run, at)->kind == HOST_CHECKPOINT_COMPLETED ||
@@ -114,7 +107,7 @@ static bool is_overtaken(const struct premise_subject *subject)
         FIRST(run, 0, NO_POSITION, .kind = HOST_RECORD, .record = subject->record);
     bool *is_later = record_flags(run);
     bool is = false;
-    FOR_EACH (at, run, read, NO_POSITION, .kind = HOST_RECORD, .or_kind = WIRE_ISSUED) {
+    FOR_EACH (at, run, read, NO_POSITION, KINDS(HOST_RECORD, WIRE_ISSUED)) {
         const record_id record = trace_entry(run, at)->record;
         is_later[record] = !IS_ONE_OF(record, 0, subject->record);
         for (uint32_t i = 0; i < trace_message(run, at)->record_count; i++) {

@@ -1,7 +1,6 @@
 #include "reports/story/facts/similarity.h"
 
 #include "reports/story/journal/entries.h"
-#include "sim/core/link/failure.h"
 #include "sinks/base/digest.h"
 
 #include <stdlib.h>
@@ -24,14 +23,8 @@ struct tracker {
 
 static bool is_disturbance(const struct journal_entry *entry)
 {
-    const uint8_t kind = entry->kind;
-    return IS_ONE_OF(kind,
-                     HOST_INJECTED,
-                     HOST_JOB_STARTED,
-                     HOST_REGION_STARTED,
-                     HOST_CHECKPOINT_ABORTED,
-                     HOST_NOTICE_LOST) ||
-           (kind == WIRE_ANSWERED && entry->code != PORT_OK);
+    return IS_ONE_OF(entry->kind, HOST_INJECTED, HOST_CHECKPOINT_ABORTED, HOST_NOTICE_LOST) ||
+           (entry->kind == WIRE_ANSWERED ? entry->code != PORT_OK : entry_starts(entry));
 }
 
 static uint64_t step_of(const struct traced_run *run, uint32_t position)
@@ -48,12 +41,10 @@ static uint64_t step_of(const struct traced_run *run, uint32_t position)
 static void note_request(struct tracker *tracker, uint32_t position)
 {
     const struct traced_run *run = tracker->run;
-    const uint32_t issued =
-        trace_find(run, WIRE_ISSUED, trace_entry(run, position)->request, position + 1);
-    const struct printed_message *request = trace_message(run, issued);
+    const struct printed_message *request = trace_message(run, entry_sent_at(run, position));
     const uint64_t step =
         digest_fold(step_of(run, position), tracker->failures[trace_entry(run, position)->request]);
-    for (uint32_t i = 0; issued != NO_POSITION && i < request->record_count; i++) {
+    for (uint32_t i = 0; i < request->record_count; i++) {
         struct course *signature = &tracker->signatures[request->records[i]];
         signature->steps = digest_fold(signature->steps, step);
     }
@@ -119,8 +110,7 @@ static struct tracker track(const struct traced_run *run)
     tracker.waiting = text_memory(run->texts, subtasks, sizeof(record_id));
     for (uint32_t at = 0; at < count; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
-        const bool stores = entry->kind == WORLD_CREATED || entry->kind == WORLD_REPLACED ||
-                            entry->kind == WORLD_VISIBLE;
+        const bool stores = entry_stores(entry) || entry->kind == WORLD_VISIBLE;
         const uint64_t record = entry->record == 0 && stores ? entry->a : entry->record;
         if (record != 0 && record < records) {
             struct course *signature = &tracker.signatures[record];
@@ -128,11 +118,10 @@ static struct tracker track(const struct traced_run *run)
         }
         if (entry->kind == HOST_RECORD) {
             note_hand_over(&tracker, at);
-        } else if (entry->kind == HOST_INJECTED && failure_met(run->world, entry) != NULL) {
+        } else if (failure_met(run->world, entry) != NULL) {
             tracker.failures[entry->request] =
                 digest_bytes(bytes_of_text(failure_met(run->world, entry)->name));
-        } else if (entry->kind == WIRE_ISSUED || entry->kind == WIRE_ANSWERED ||
-                   entry->kind == WIRE_CANCELLED) {
+        } else if (IS_ONE_OF(entry->kind, WIRE_ISSUED, WIRE_ANSWERED, WIRE_CANCELLED)) {
             note_request(&tracker, at);
         } else if (entry->kind == HOST_BARRIER || entry->kind == HOST_INPUT_ENDED) {
             note_barrier(&tracker, at);

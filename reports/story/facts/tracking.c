@@ -570,10 +570,10 @@ static void on_accepted(struct machine *machine)
 
 static bool is_same_key(const struct machine *machine, uint64_t other)
 {
-    const struct transcript *transcript = machine->run->transcript_or_null;
-    return transcript != NULL && other <= transcript->log->record_count &&
-           bytes_equal(transcript->log->records[other - 1].record.key,
-                       transcript->log->records[machine->chain->record - 1].record.key);
+    const struct traced_run *run = machine->run;
+    return other <= run->transcript_or_null->log->record_count &&
+           bytes_equal(record_at(run, (record_id)other)->record.key,
+                       record_at(run, machine->chain->record)->record.key);
 }
 
 static void on_store(struct machine *machine)

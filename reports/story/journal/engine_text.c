@@ -1,7 +1,7 @@
 #include "reports/story/journal/engine_text.h"
 
+#include "reports/story/journal/phrase.h"
 #include "sim/core/engine/flink_job.h"
-#include "sim/core/engine/terms.h"
 
 #include <inttypes.h>
 
@@ -54,49 +54,47 @@ const char *engine_text_sentence_or_null(const struct traced_run *run, enum jour
 const char *engine_text_of_flink_job(const struct traced_run *run, uint32_t position)
 {
     const struct journal_entry *entry = trace_entry(run, position);
-    const char *checkpoint = text_format(run->texts, "checkpoint %" PRIu32, entry->checkpoint);
+    const char *checkpoint = phrase(run, "checkpoint %" PRIu32, entry->checkpoint);
     const char *from =
-        entry->checkpoint == 0 ? "without state" : text_format(run->texts, "from %s", checkpoint);
+        entry->checkpoint == 0 ? "without state" : phrase(run, "from %s", checkpoint);
     switch ((enum flink_job_event)entry->code) {
     case FLINK_JOB_SUBMITTED:
-        return text_format(run->texts, "starts %s, with parallelism %" PRIu64, from, entry->a);
+        return phrase(run, "starts %s, with parallelism %" PRIu64, from, entry->a);
     case FLINK_JOB_CHECKPOINT_BEGINS:
-        return text_format(run->texts, "%s begins", checkpoint);
+        return phrase(run, "%s begins", checkpoint);
     case FLINK_JOB_CHECKPOINT_COMPLETES:
-        return text_format(run->texts, "%s completes", checkpoint);
+        return phrase(run, "%s completes", checkpoint);
     case FLINK_JOB_CHECKPOINT_FAILS:
-        return text_format(run->texts, "%s fails", checkpoint);
+        return phrase(run, "%s fails", checkpoint);
     case FLINK_JOB_TASK_FAILS:
-        return text_format(
-            run->texts, "a task fails: %s", transcript_at(run->transcript_or_null, position)->text);
+        return phrase(
+            run, "a task fails: %s", transcript_at(run->transcript_or_null, position)->text);
     case FLINK_JOB_TASKS_RESTART:
-        return text_format(run->texts, "Flink restarts its tasks %s", from);
+        return phrase(run, "Flink restarts its tasks %s", from);
     case FLINK_JOB_DRAINS:
         return "is drained, which closes its windows";
     case FLINK_JOB_FINISHES:
         return "finishes";
     case FLINK_JOB_CHECKPOINT_IS_ABORTED:
-        return text_format(run->texts, "%s is aborted, and the tasks keep running", checkpoint);
+        return phrase(run, "%s is aborted, and the tasks keep running", checkpoint);
     case FLINK_JOB_NOTIFICATION_IS_SKIPPED:
-        return text_format(run->texts, "no task is notified that %s has completed", checkpoint);
+        return phrase(run, "no task is notified that %s has completed", checkpoint);
     case FLINK_JOB_FAILS_TERMINALLY:
         return entry->b != 0 ? "fails terminally, and Flink deletes its checkpoints"
                              : "fails terminally, and is to be submitted again";
     case FLINK_JOB_DROPS_LATE_ROWS:
-        return text_format(run->texts,
-                           "has dropped %" PRIu64 " row%s as late",
-                           entry->a,
-                           entry->a == 1 ? "" : "s");
+        return phrase(
+            run, "has dropped %" PRIu64 " row%s as late", entry->a, entry->a == 1 ? "" : "s");
     case FLINK_JOB_STATE_EXPIRES:
-        return text_format(run->texts,
-                           "has found state expired, whose time to live is %" PRIu64 " s",
-                           entry->a / NANOS_PER_S);
+        return phrase(run,
+                      "has found state expired, whose time to live is %" PRIu64 " s",
+                      entry->a / NANOS_PER_S);
     case FLINK_JOB_FIRES_TIMERS:
         return entry->a == 0
                    ? "has no more timers"
-                   : text_format(run->texts,
-                                 "has its clock set forward to its next timer, %" PRIu64 " s away",
-                                 entry->a / NANOS_PER_S);
+                   : phrase(run,
+                            "has its clock set forward to its next timer, %" PRIu64 " s away",
+                            entry->a / NANOS_PER_S);
     case FLINK_JOB_EVENT_COUNT:
         break;
     }

@@ -1,5 +1,6 @@
 /* The stack traces of a JVM. */
 #include "reports/story/journal/stack_trace.h"
+#include "sim/os/words.h"
 
 #include <string.h>
 
@@ -26,13 +27,13 @@ static const char *java_frame(struct text_pool *texts, const char *line)
                                            "org.apache.flink.util.",
                                            "org.apache.kafka.connect.runtime."};
     /* The class of a lambda is named after an address. */
-    if (!stack_starts_with(line, "\tat ") || strstr(line, "$$Lambda") != NULL) {
+    if (!words_start_with(line, "\tat ") || strstr(line, "$$Lambda") != NULL) {
         return NULL;
     }
     const char *frame = text_format(texts, "%.*s", (int)strcspn(line + 4, "("), line + 4);
     frame = strrchr(frame, '/') == NULL ? frame : strrchr(frame, '/') + 1; /* a module or loader */
     for (size_t i = 0; i < ARRAY_COUNT(platform); i++) {
-        if (stack_starts_with(frame, platform[i])) {
+        if (words_start_with(frame, platform[i])) {
             return NULL;
         }
     }
@@ -45,7 +46,7 @@ static const char *java_frame(struct text_pool *texts, const char *line)
     }
     const char *dot = strchr(frame, '.');
     const bool is_generated =
-        dot == NULL || (stack_starts_with(frame, "StreamExec") && strchr(dot + 1, '.') == NULL);
+        dot == NULL || (words_start_with(frame, "StreamExec") && strchr(dot + 1, '.') == NULL);
     return is_generated ? NULL : frame;
 }
 
@@ -53,7 +54,7 @@ static const char *java_frame(struct text_pool *texts, const char *line)
 static size_t project_of(const char *frame)
 {
     const size_t parts =
-        stack_starts_with(frame, "org.apache.") || stack_starts_with(frame, "com.google.") ? 3 : 2;
+        words_start_with(frame, "org.apache.") || words_start_with(frame, "com.google.") ? 3 : 2;
     size_t size = 0;
     for (size_t i = 0; i < parts && frame[size] >= 'a' && frame[size] <= 'z'; i++) {
         const char *dot = strchr(frame + size, '.');
@@ -81,7 +82,7 @@ static const char *java_method(struct text_pool *texts, const char *frame)
             *mark = '\0';
         }
     }
-    method += stack_starts_with(method, "lambda$") ? strlen("lambda$") : 0;
+    method += words_start_with(method, "lambda$") ? strlen("lambda$") : 0;
     method = method[0] == '<' ? "new" : method;
     return text_format(texts, "%s.%.*s", owner, (int)strcspn(method, "$"), method);
 }
@@ -94,7 +95,7 @@ static const char *entry_of(struct text_pool *texts, struct stack_lines lines)
     for (size_t i = 0; i < lines.count && !is_settled; i++) {
         const char *frame = java_frame(texts, lines.items[i]);
         entry = frame != NULL ? frame : entry;
-        is_settled = entry != NULL && stack_starts_with(lines.items[i], "Caused by: ");
+        is_settled = entry != NULL && words_start_with(lines.items[i], "Caused by: ");
     }
     return entry;
 }
@@ -108,7 +109,7 @@ static struct stack_trace read_java(struct text_pool *texts, struct stack_lines 
     bool is_settled = false;
     for (size_t i = 0; i < lines.count; i++) {
         const char *frame = java_frame(texts, lines.items[i]);
-        if (stack_starts_with(lines.items[i], "Caused by: ")) {
+        if (words_start_with(lines.items[i], "Caused by: ")) {
             trace.type = stack_type_in(texts, lines.items[i] + strlen("Caused by: "));
             /* The stack of an exception that is a constant shows only who loaded its class. */
             is_settled = trace.method[0] != '\0' && i + 1 < lines.count &&
@@ -131,7 +132,7 @@ static const char *shorten_java(struct text_pool *texts, struct stack_lines line
     for (size_t i = 0; i < lines.count; i++) {
         const char *line = lines.items[i];
         const char *frame = java_frame(texts, line);
-        if (stack_starts_with(line, "Caused by: ")) {
+        if (words_start_with(line, "Caused by: ")) {
             cause = stack_without_package(texts, line + strlen("Caused by: "));
             count = 0;
         } else if (frame != NULL && entry != NULL && is_of_project(frame, entry) &&
@@ -155,14 +156,7 @@ static const char *shorten_java(struct text_pool *texts, struct stack_lines line
                      : text_format(texts, "%s\n%scaused by %s\n", thrown, frames, cause);
 }
 
-static bool claims(const char *text)
-{
-    (void)text;
-    return true;
-}
-
 const struct stack_format stack_format_jvm = {
-    .claims = claims,
     .read = read_java,
     .shorten = shorten_java,
     .before_file = "(",

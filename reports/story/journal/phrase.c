@@ -105,6 +105,11 @@ const char *phrase(const struct traced_run *run, const char *format, ...)
 }
 #pragma GCC diagnostic pop
 
+const char *phrase_seconds(const struct traced_run *run, nanos time)
+{
+    return phrase(run, "%" PRIu64 ".%03" PRIu64 " s", time / SECONDS(1), time / MS(1) % 1000);
+}
+
 const char *phrase_lane(const struct traced_run *run, lane who)
 {
     const uint32_t index = lane_index_of(who);

@@ -32,6 +32,9 @@ enum feed_kind phrase_source(const struct traced_run *run);
 /* How the source of a worker or a whole job lets an item go. */
 const struct engine_words *phrase_release_words(const struct traced_run *run);
 
+/* "3.250 s" */
+const char *phrase_seconds(const struct traced_run *run, nanos time);
+
 /* "writer0", "task0" or "worker0". */
 const char *phrase_lane(const struct traced_run *run, lane who);
 

@@ -31,8 +31,8 @@ static void no_title_or_remedy_has_an_unknown_slot(void **state)
 {
     (void)state;
     static const char *const remedies[] = {
-#define X(constant, text, premises) (text),
-#include "reports/story/words/remedies.def"
+#define X(constant, applies, premises, text) (text),
+#include "reports/story/cause/remedies.def"
 #undef X
     };
     struct text_pool texts = {0};

@@ -23,7 +23,7 @@ static bool is_own_frame(struct text_pool *texts, const char *line, const char *
 {
     const char *folder = folder_of(texts, line);
     *home = *home == NULL && strstr(folder, "/sinkproof/host/") == NULL ? folder : *home;
-    return *home != NULL && stack_starts_with(folder, *home) &&
+    return *home != NULL && words_start_with(folder, *home) &&
            strstr(folder + strlen(*home), "-packages/") == NULL;
 }
 
@@ -35,10 +35,10 @@ static struct stack_trace read_python(struct text_pool *texts, struct stack_line
     for (size_t i = 0; i < lines.count; i++) {
         const char *line = lines.items[i];
         const char *name = strstr(line, ", in ");
-        if (stack_starts_with(line, "Traceback (")) {
+        if (words_start_with(line, "Traceback (")) {
             trace = (struct stack_trace){"", ""};
             home = NULL;
-        } else if (stack_starts_with(line, PYTHON_FRAME) && name != NULL) {
+        } else if (words_start_with(line, PYTHON_FRAME) && name != NULL) {
             const bool is_own = is_own_frame(texts, line, &home);
             name += strlen(", in ");
             trace.method = is_own && name[0] != '<' ? name : trace.method;
@@ -72,14 +72,14 @@ static const char *shorten_python(struct text_pool *texts, struct stack_lines li
     const char *frames[STACK_OWN_FRAMES] = {"", ""};
     for (size_t i = 0; i < lines.count; i++) {
         const char *line = lines.items[i];
-        if (stack_starts_with(line, "Traceback (")) {
+        if (words_start_with(line, "Traceback (")) {
             /* A library's private exception says no more than the public one that wraps it. */
             cause = cause[0] == '\0' && thrown[0] != '\0' && thrown[0] != '_'
                         ? text_format(texts, "caused by %s", thrown)
                         : cause;
             thrown = frames[0] = frames[1] = "";
             home = NULL;
-        } else if (stack_starts_with(line, PYTHON_FRAME) && is_own_frame(texts, line, &home) &&
+        } else if (words_start_with(line, PYTHON_FRAME) && is_own_frame(texts, line, &home) &&
                    strstr(line, "/sinkproof/host/") == NULL) {
             frames[1] = frames[0];
             frames[0] = short_frame(texts, line);
@@ -92,7 +92,7 @@ static const char *shorten_python(struct text_pool *texts, struct stack_lines li
 
 static bool claims(const char *text)
 {
-    return stack_starts_with(text, "Traceback (") || stack_starts_with(text, PYTHON_FRAME) ||
+    return words_start_with(text, "Traceback (") || words_start_with(text, PYTHON_FRAME) ||
            strstr(text, ".py\", line ") != NULL;
 }
 

@@ -2,13 +2,14 @@
 
 static bool has_fields(const struct journal_entry *entry, const struct pattern *pattern)
 {
-    if (pattern->kind != JOURNAL_NONE && !IS_ONE_OF(entry->kind, pattern->kind, pattern->or_kind)) {
+    if (pattern->kinds != NULL && strchr((const char *)pattern->kinds, entry->kind) == NULL) {
         return false;
     }
     if (pattern->codes != 0 && (entry->code >= 64 || (pattern->codes & CODE(entry->code)) == 0)) {
         return false;
     }
-    return IS_ONE_OF(pattern->record, 0, entry->record) &&
+    return IS_ONE_OF(pattern->kind, JOURNAL_NONE, entry->kind) &&
+           IS_ONE_OF(pattern->record, 0, entry->record) &&
            IS_ONE_OF(pattern->request, 0, entry->request);
 }
 
@@ -25,6 +26,9 @@ static bool matches(const struct traced_run *run, uint32_t at, const struct patt
         return false;
     }
     if (pattern->sends != NULL && !trace_is_call(run, at, pattern->sends)) {
+        return false;
+    }
+    if (pattern->meaning != PRINT_PLAIN && trace_message(run, at)->meaning != pattern->meaning) {
         return false;
     }
     return pattern->test == NULL || pattern->test(run, at);

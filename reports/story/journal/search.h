@@ -13,8 +13,9 @@ typedef bool entry_test(const struct traced_run *run, uint32_t at);
 /* An entry matches if it meets each member that is not zero. */
 struct pattern {
     enum journal_kind kind;
-    enum journal_kind or_kind;
-    uint64_t codes; /* It has one of these, as in CODE(PORT_OK) | CODE(PORT_NOT_FOUND). */
+    const uint8_t *kinds; /* It has one of these, as in KINDS(HOST_CRASHED, HOST_CLOSED). */
+    uint64_t codes;       /* It has one of these, as in CODE(PORT_OK) | CODE(PORT_NOT_FOUND). */
+    enum print_meaning meaning;
     record_id record;
     uint32_t request;
     uint32_t by;          /* It has the operator and the attempt of the entry at this position. */
@@ -24,11 +25,16 @@ struct pattern {
     entry_test *test;
 };
 
-#define CODE(code)            (UINT64_C(1) << (code))
+#define CODE(code) (UINT64_C(1) << (code))
+#define KINDS(...)                                                                                 \
+    .kinds = (const uint8_t[])                                                                     \
+    {                                                                                              \
+        __VA_ARGS__, JOURNAL_NONE                                                                  \
+    }
 #define EVENT(its_kind, code) .kind = (its_kind), .codes = CODE(code)
-#define ANY_START             .kind = HOST_JOB_STARTED, .or_kind = HOST_REGION_STARTED
-#define ANY_STORE             .kind = WORLD_CREATED, .or_kind = WORLD_REPLACED
-#define ANY_REQUEST_END       .kind = WIRE_ANSWERED, .or_kind = WIRE_CANCELLED
+#define ANY_START             KINDS(HOST_JOB_STARTED, HOST_REGION_STARTED)
+#define ANY_STORE             KINDS(WORLD_CREATED, WORLD_REPLACED)
+#define ANY_REQUEST_END       KINDS(WIRE_ANSWERED, WIRE_CANCELLED)
 #define JOB_EVENT(name)       EVENT(HOST_FLINK_JOB, FLINK_JOB_##name)
 #define ANY_MISSED_NOTIFICATION                                                                    \
     JOB_EVENT(CHECKPOINT_IS_ABORTED) | CODE(FLINK_JOB_CHECKPOINT_FAILS) |                          \

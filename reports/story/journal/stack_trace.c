@@ -1,26 +1,20 @@
 #include "reports/story/journal/stack_trace.h"
 
+#include "sim/os/words.h"
+
 #include <ctype.h>
 #include <string.h>
-
-bool stack_starts_with(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
 
 /* Up to the log lines that may follow the trace, or the stack of a second thread. */
 static struct stack_lines lines_of(struct text_pool *texts, struct bytes text)
 {
     struct stack_lines lines = {text_memory(texts, text.size + 1, sizeof(char *)), 0};
-    for (char *line = text_copy(texts, text); *line != '\0';) {
-        char *end = line + strcspn(line, "\n");
-        const bool is_last = *end == '\0';
-        *end = '\0';
+    while (text.size > 0) {
+        const char *line = text_copy(texts, words_split(&text, '\n'));
         if (strcmp(line, "last log lines:") == 0 || strcmp(line, "and another:") == 0) {
             break;
         }
         lines.items[lines.count++] = line;
-        line = is_last ? end : end + 1;
     }
     return lines;
 }
@@ -42,13 +36,7 @@ const char *stack_without_package(struct text_pool *texts, const char *line)
 
 const struct stack_format *stack_format_of(const char *text)
 {
-    /* The last one claims any text. */
-    static const struct stack_format *const formats[] = {&stack_format_python, &stack_format_jvm};
-    size_t index = 0;
-    while (index + 1 < ARRAY_COUNT(formats) && !formats[index]->claims(text)) {
-        index++;
-    }
-    return formats[index];
+    return stack_format_python.claims(text) ? &stack_format_python : &stack_format_jvm;
 }
 
 const char *stack_trace_shorten(struct text_pool *texts, struct bytes text)
@@ -71,17 +59,12 @@ static bool is_of_word(char c)
     return isalnum((unsigned char)c) || c == '_';
 }
 
-static bool is_frame(const char *line)
-{
-    return line[0] == '\t';
-}
-
 bool stack_trace_mentions(struct text_pool *texts, struct bytes text, const char *word)
 {
     const struct stack_lines lines = lines_of(texts, text);
     for (size_t i = 0; i < lines.count; i++) {
         const char *line = lines.items[i];
-        for (const char *at = is_frame(line) ? NULL : strstr(line, word); at != NULL;
+        for (const char *at = line[0] == '\t' ? NULL : strstr(line, word); at != NULL;
              at = strstr(at + 1, word)) {
             if ((at == line || !is_of_word(at[-1])) && !is_of_word(at[strlen(word)])) {
                 return true;

@@ -37,7 +37,7 @@ struct stack_lines {
 
 /* How an engine prints stacks. jvm_stack.c and python_stack.c each have one. */
 struct stack_format {
-    bool (*claims)(const char *text);
+    bool (*claims)(const char *text); /* NULL for the JVM, which takes any other text */
     struct stack_trace (*read)(struct text_pool *texts, struct stack_lines lines);
     const char *(*shorten)(struct text_pool *texts, struct stack_lines lines);
     const char *before_file; /* in a frame: what precedes the file's name, and the line's number */
@@ -54,6 +54,5 @@ const struct stack_format *stack_format_of(const char *text);
 const char *stack_type_in(struct text_pool *texts, const char *line);
 /* The same with the message. */
 const char *stack_without_package(struct text_pool *texts, const char *line);
-bool stack_starts_with(const char *text, const char *start);
 
 #endif

@@ -1,33 +1,20 @@
 #include "reports/story/journal/subject.h"
 
 #include "sim/os/seeds.h"
+#include "sim/os/words.h"
 
+#include <stdlib.h>
 #include <string.h>
 
-/* Read 1 to 16 hex digits. */
-static bool hex_parse(const char *text, uint64_t *value)
+/* A decimal number, or 0x and 1 to 16 hex digits. */
+static enum err value_parse(const char *text, uint64_t *value)
 {
-    const size_t size = strlen(text);
-    uint64_t number = 0;
-    if (size == 0 || size > 16) {
-        return false;
+    if (!words_start_with(text, "0x")) {
+        return number_parse(text, value) == ERR_OK ? ERR_OK : ERR_INVALID;
     }
-    for (size_t i = 0; i < size; i++) {
-        static const char digits[] = "0123456789abcdef0123456789ABCDEF";
-        const char *digit = strchr(digits, text[i]);
-        if (digit == NULL) {
-            return false;
-        }
-        number = number << 4 | (uint64_t)(digit - digits) % 16;
-    }
-    *value = number;
-    return true;
-}
-
-static bool value_parse(const char *text, uint64_t *value)
-{
-    return text[0] == '0' && text[1] == 'x' ? hex_parse(text + 2, value)
-                                            : number_parse(text, value) == ERR_OK;
+    const size_t size = strspn(text + 2, "0123456789abcdefABCDEF");
+    *value = strtoull(text, NULL, 16);
+    return size > 0 && size <= 16 && text[2 + size] == '\0' ? ERR_OK : ERR_INVALID;
 }
 
 enum err subject_filter_parse(const char *text, struct subject_filter *filter)
@@ -44,34 +31,21 @@ enum err subject_filter_parse(const char *text, struct subject_filter *filter)
         {"resource", SUBJECT_FILTER_RESOURCE},
         {"checkpoint", SUBJECT_FILTER_CHECKPOINT},
     };
-    struct subject_filter read = {.kind = SUBJECT_FILTER_RECORD};
-    lane who = 0;
     for (size_t i = 0; i < ARRAY_COUNT(kinds); i++) {
-        const size_t size = strlen(kinds[i].name);
-        if (strncmp(text, kinds[i].name, size) == 0) {
-            const char *rest = text + size;
-            read.kind = kinds[i].kind;
-            rest += *rest == ' ' || *rest == '=' || *rest == ':' ? 1 : 0;
-            if (!value_parse(rest, &read.value)) {
-                return ERR_INVALID;
-            }
-            *filter = read;
-            return ERR_OK;
+        if (words_start_with(text, kinds[i].name)) {
+            const char *rest = text + strlen(kinds[i].name);
+            filter->kind = kinds[i].kind;
+            return value_parse(rest + (strspn(rest, " =:") > 0), &filter->value);
         }
     }
-    text += strncmp(text, "lane ", 5) == 0 ? 5 : 0;
+    lane who = 0;
+    text += words_start_with(text, "lane ") ? strlen("lane ") : 0;
     if (lane_parse(bytes_of_text(text), &who) == ERR_OK) {
         *filter = (struct subject_filter){.kind = SUBJECT_FILTER_LANE, .value = who};
         return ERR_OK;
     }
-    if (!value_parse(text, &read.value)) {
-        return ERR_INVALID;
-    }
-    if (text[0] == '0' && text[1] == 'x') {
-        read.kind = SUBJECT_FILTER_IDENTITY;
-    }
-    *filter = read;
-    return ERR_OK;
+    filter->kind = words_start_with(text, "0x") ? SUBJECT_FILTER_IDENTITY : SUBJECT_FILTER_RECORD;
+    return value_parse(text, &filter->value);
 }
 
 bool subject_filter_takes(const struct subject_filter *filter, const struct journal_entry *entry)

@@ -22,7 +22,7 @@ struct subject_filter {
     uint64_t value;
 };
 
-/* ERR_OK or ERR_INVALID. */
+/* ERR_OK, or ERR_INVALID, after which the filter has no meaning. */
 MUST_USE enum err subject_filter_parse(const char *text, struct subject_filter *filter);
 
 bool subject_filter_takes(const struct subject_filter *filter, const struct journal_entry *entry);

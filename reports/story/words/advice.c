@@ -14,17 +14,12 @@ static const struct {
 #undef X
 };
 
-#define X(constant, applies, premises, text)                                                       \
-    static_assert((premises) != 0 || (constant) == REMEDY_NONE,                                    \
-                  #constant " must declare what the journal has to show");
-#include "reports/story/cause/remedies.def"
-#undef X
-
-#define JOB      (engine == TERMS_FLINK_JOB)
-#define WORKER   (engine == TERMS_WORKER)
-#define CONSUMER (WORKER && phrase_source(run) == FEED_TOPIC)
-#define SINK     (engine != TERMS_WORKER)
-#define IS(...)  IS_ONE_OF(step, __VA_ARGS__)
+#define JOB          (engine == TERMS_FLINK_JOB)
+#define WORKER       (engine == TERMS_WORKER)
+#define CONSUMER     (WORKER && phrase_source(run) == FEED_TOPIC)
+#define SINK         (engine != TERMS_WORKER)
+#define IS(...)      IS_ONE_OF(step, __VA_ARGS__)
+#define HAZARD(name) (diagnosis->hazard == HAZARD_##name)
 #define REPEATS(methods)                                                                           \
     (WORKER && IS(STEP_REPLAYED, STEP_RETRIED) &&                                                  \
      words_contain(methods, entry_method(run, diagnosis->request)))
@@ -37,6 +32,7 @@ static enum remedy remedy_of(const struct traced_run *run, const struct diagnosi
     const enum step_kind step =
         title_is_released_after_write(diagnosis) ? diagnosis->candidates[0] : diagnosis->step;
 #define X(constant, applies, premises, text)                                                       \
+    static_assert((premises) != 0 || (constant) == REMEDY_NONE, "a remedy needs a premise");       \
     if (chosen == (constant) || (applies)) {                                                       \
         return constant;                                                                           \
     }
@@ -47,13 +43,10 @@ static enum remedy remedy_of(const struct traced_run *run, const struct diagnosi
 
 struct advice advice_of(const struct traced_run *run, const struct diagnosis *diagnosis)
 {
-    const struct hazard_type *hazard = &hazard_types[diagnosis->hazard];
-    const bool is_hazard = diagnosis->hazard != HAZARD_NONE;
     const enum remedy remedy = remedy_of(run, diagnosis);
-    const char *text = is_hazard ? hazard->remedy : phrase_of_table(run, remedies[remedy].text);
+    const char *text = phrase_of_table(run, remedies[remedy].text);
     const struct premise_subject subject = diagnosis_subject(run, diagnosis);
-    const struct premise_results found =
-        premises_check(&subject, is_hazard ? hazard->premises : remedies[remedy].premises);
+    const struct premise_results found = premises_check(&subject, remedies[remedy].premises);
     return premises_support(found) ? (struct advice){text, found.confirmed}
                                    : (struct advice){"", 0};
 }

@@ -35,6 +35,9 @@ const char *story_exception_text(const struct traced_run *run, const struct diag
 /* Where the threads of a hosted sink are blocked in a job that is stuck, in the same form, or "". */
 const char *story_stack_text(const struct traced_run *run);
 
+/* Whether entries of a kind say nothing that those beside them do not. */
+bool story_is_routine(uint8_t kind);
+
 /* Whether an entry of a chain is one of its main steps. */
 bool story_is_step(const struct traced_run *run, const struct chain *chain, uint32_t position);
 

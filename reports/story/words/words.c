@@ -1,12 +1,12 @@
 #include "reports/story/words/words.h"
 
 #include "reports/story/journal/phrase.h"
+#include "reports/story/journal/search.h"
 #include "reports/story/words/story.h"
 #include "scenarios/read/services/catalogue.h"
 #include "sim/core/engine/group.h"
 
 #include <inttypes.h>
-#include <string.h>
 
 #define SUBJECT_LINES 32u
 
@@ -34,132 +34,61 @@ const char *words_of_line(struct text_pool *texts, const struct tape_entry *choi
                        (unsigned)site->outcome_count);
 }
 
-/* --- when -------------------------------------------------------------------------------------- */
-
-/* How far the checkpoints were. */
-struct phase {
-    uint32_t under_way; /* triggered, and not ended; 0: none */
-    uint32_t completed; /* the last one; 0: none */
-};
-
-static struct phase phase_at(const struct journal *journal, uint32_t position)
-{
-    struct phase phase = {0, 0};
-    for (uint32_t i = 0; i < position && i < journal->count; i++) {
-        const struct journal_entry *entry = journal_at(journal, i);
-        if (entry->kind == HOST_CHECKPOINT_TRIGGERED) {
-            phase.under_way = entry->checkpoint;
-        } else if (entry->kind == HOST_CHECKPOINT_COMPLETED ||
-                   entry->kind == HOST_CHECKPOINT_ABORTED) {
-            phase.completed =
-                entry->kind == HOST_CHECKPOINT_COMPLETED ? entry->checkpoint : phase.completed;
-            phase.under_way = entry->checkpoint == phase.under_way ? 0 : phase.under_way;
-        }
-    }
-    return phase;
-}
-
+/* The time of a position, and how far the checkpoints were. */
 static const char *words_of_time(const struct traced_run *run, uint32_t position)
 {
-    const struct journal *journal = run->world->journal;
-    const struct phase phase = phase_at(journal, position);
-    const uint32_t at = position < journal->count ? position : journal->count - 1;
-    const nanos time = journal->count == 0 ? 0 : journal_at(journal, at)->time;
-    const char *clock = text_format(run->texts,
-                                    "at %" PRIu64 ".%03" PRIu64 " s",
-                                    time / NANOS_PER_S,
-                                    time % NANOS_PER_S / NANOS_PER_MS);
-    if (group_exists(run->world)) {
-        return clock;
+    const uint32_t count = run->world->journal->count;
+    const char *time =
+        phrase_seconds(run, entry_at(run, position < count ? position : count - 1)->time);
+    const uint32_t trigger = LAST(run, 0, position, .kind = HOST_CHECKPOINT_TRIGGERED);
+    const uint32_t begun = entry_at(run, trigger)->checkpoint;
+    const uint32_t completion = LAST(run, 0, position, .kind = HOST_CHECKPOINT_COMPLETED);
+    const uint32_t completed = entry_at(run, completion)->checkpoint;
+    bool is_under_way = is_found(trigger) && completed != begun;
+    FOR_EACH (at, run, trigger, position, .kind = HOST_CHECKPOINT_ABORTED) {
+        is_under_way &= trace_entry(run, at)->checkpoint != begun;
     }
-    if (phase.under_way != 0) {
-        return text_format(
-            run->texts, "%s, before checkpoint %" PRIu32 " completed", clock, phase.under_way);
-    }
-    return phase.completed != 0
-               ? text_format(run->texts, "%s, after checkpoint %" PRIu32, clock, phase.completed)
-               : text_format(run->texts, "%s, before the first checkpoint", clock);
+    return group_exists(run->world) ? phrase(run, "at %s", time)
+           : is_under_way ? phrase(run, "at %s, before checkpoint %u completed", time, begun)
+           : is_found(completion) ? phrase(run, "at %s, after checkpoint %u", time, completed)
+                                  : phrase(run, "at %s, before the first checkpoint", time);
 }
 
-/* --- what -------------------------------------------------------------------------------------- */
-
-/* "request 17 of committer0 (CreateTask queue=q records=[8])" */
-static const char *words_of_request(const struct traced_run *run, uint32_t request)
-{
-    const uint32_t issued = trace_find(run, WIRE_ISSUED, request, run->world->journal->count);
-    if (issued == NO_POSITION) {
-        return NULL;
-    }
-    return text_format(run->texts,
-                       "request %" PRIu32 " of %s (%s)",
-                       request,
-                       phrase_lane(run, trace_entry(run, issued)->lane),
-                       trace_call(run, issued));
-}
-
-/* The line that says a fault was injected, among those of one instant from a position on;
- * UINT32_MAX: there is none. */
-static uint32_t injected_at(const struct journal *journal, uint32_t from, uint8_t kind)
-{
-    const nanos time = from < journal->count ? journal_at(journal, from)->time : 0;
-    for (uint32_t i = from; i < journal->count && journal_at(journal, i)->time == time; i++) {
-        const struct journal_entry *entry = journal_at(journal, i);
-        if (entry->kind == HOST_INJECTED && entry->code == kind) {
-            return i;
-        }
-    }
-    return UINT32_MAX;
-}
-
-/* "writer0, committer0; down for 20.000 s" */
+/* "writer0, committer0; for 20.000 s" */
 static const char *words_of_victims(const struct traced_run *run, uint32_t injected)
 {
-    struct text_pool *texts = run->texts;
-    const struct journal *journal = run->world->journal;
-    const nanos lasting = journal_at(journal, injected)->a;
     const char *list = "";
-    for (uint32_t i = injected + 1; i < journal->count; i++) {
-        const struct journal_entry *entry = journal_at(journal, i);
-        if (entry->kind != HOST_CRASHED && entry->kind != HOST_ZOMBIE) {
-            break;
-        }
-        list = text_format(
-            texts, "%s%s%s", list, list[0] == '\0' ? "" : ", ", phrase_lane(run, entry->lane));
+    for (uint32_t at = injected + 1; IS_ONE_OF(entry_at(run, at)->kind, HOST_CRASHED, HOST_ZOMBIE);
+         at++) {
+        const char *victim = phrase_lane(run, trace_entry(run, at)->lane);
+        list = phrase(run, "%s%s%s", list, list[0] == '\0' ? "" : ", ", victim);
     }
-    return text_format(texts,
-                       "%s%sfor %" PRIu64 ".%03" PRIu64 " s",
-                       list,
-                       list[0] == '\0' ? "" : "; ",
-                       lasting / NANOS_PER_S,
-                       lasting % NANOS_PER_S / NANOS_PER_MS);
+    const char *length = phrase_seconds(run, trace_entry(run, injected)->a);
+    return phrase(run, "%s%sfor %s", list, list[0] == '\0' ? "" : "; ", length);
 }
 
 struct choice_words
 words_of_choice(const struct traced_run *run, const struct tape_entry *choice, uint32_t line)
 {
-    const struct journal *journal = run->world->journal;
     const struct choice_site *site = choice_site_by_key(catalogue_registry(), choice->key);
     CHECK(site != NULL);
-    const char *sentence = catalogue_outcome_words(site, choice->value);
-    const char *request =
-        choice->span_kind == SPAN_REQUEST ? words_of_request(run, choice->span) : NULL;
-    const uint32_t injected = injected_at(journal, line, site->outcomes[choice->value].kind);
-    if (injected != UINT32_MAX && request == NULL) {
-        return (struct choice_words){
-            .when = words_of_time(run, injected),
-            .what = text_format(run->texts, "%s (%s)", sentence, words_of_victims(run, injected)),
-        };
+    const char *what = catalogue_outcome_words(site, choice->value);
+    const uint32_t request = choice->span_kind == SPAN_REQUEST ? choice->span : 0;
+    const uint32_t issued = trace_find(run, WIRE_ISSUED, request, run->world->journal->count);
+    const uint32_t end = search_time(run, entry_at(run, line)->time + 1);
+    const uint32_t injected =
+        FIRST(run, line, end, EVENT(HOST_INJECTED, site->outcomes[choice->value].kind));
+    if (issued != NO_POSITION) {
+        const char *sender = phrase_lane(run, trace_entry(run, issued)->lane);
+        what = phrase(
+            run, "request %u of %s (%s): %s", request, sender, trace_call(run, issued), what);
+    } else if (injected != NO_POSITION) {
+        what = phrase(run, "%s (%s)", what, words_of_victims(run, injected));
+    } else {
+        what = phrase(run, "%s: %s", phrase_lane(run, choice->lane), what);
     }
-    return (struct choice_words){
-        .when = words_of_time(run, line),
-        .what = text_format(run->texts,
-                            "%s: %s",
-                            request != NULL ? request : phrase_lane(run, choice->lane),
-                            sentence),
-    };
+    return (struct choice_words){words_of_time(run, line), what};
 }
-
-/* --- whose ------------------------------------------------------------------------------------- */
 
 size_t words_of_subject(const struct traced_run *run,
                         const struct culprit *culprit,
@@ -177,17 +106,13 @@ size_t words_of_subject(const struct traced_run *run,
     for (uint32_t i = 0; i < journal->count && i <= last; i++) {
         const struct journal_entry *entry = journal_at(journal, i);
         /* The explanation must fit a screen; a response repeats its request. */
-        if (story_is_step(run, &chain, i) && entry->kind != WIRE_ISSUED &&
-            entry->kind != WORLD_VISIBLE) {
+        if (story_is_step(run, &chain, i) && !IS_ONE_OF(entry->kind, WIRE_ISSUED, WORLD_VISIBLE)) {
             if (count == SUBJECT_LINES) {
                 count--;
                 memmove(list, list + 1, count * sizeof *list);
             }
-            list[count++] = text_format(run->texts,
-                                        "+%" PRIu64 ".%03" PRIu64 " s  %s",
-                                        (entry->time - before) / NANOS_PER_S,
-                                        (entry->time - before) % NANOS_PER_S / NANOS_PER_MS,
-                                        words_of_entry(run, i));
+            const char *gap = phrase_seconds(run, entry->time - before);
+            list[count++] = phrase(run, "+%s  %s", gap, words_of_entry(run, i));
             before = entry->time;
         }
     }

@@ -3,6 +3,7 @@
 #include "sim/check/findings/findings.h"
 
 #include "reports/findings.h"
+#include "reports/story/facts/premise.h"
 #include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/contracts/type.h"
 #include "sim/check/base/parting.h"

@@ -183,12 +183,6 @@ void explain_revoked_after_refusal(struct analysis *analysis)
         analysis->diagnosis.record);
 }
 
-static bool disturbs_task(const struct traced_run *run, uint32_t at)
-{
-    return trace_entry(run, at)->kind == HOST_CALL &&
-           trace_entry(run, at)->code >= HOST_CALL_REVOKE;
-}
-
 /* Say whose state had the record, unless its request has failed since. Show the commit of its offset, and each
  * rebalance and exception of the task before that. */
 void engine_add_details(struct analysis *analysis)
@@ -210,8 +204,8 @@ void engine_add_details(struct analysis *analysis)
               row->now.handed,
               analysis->end,
               .by = diagnosis->handed,
-              .test = disturbs_task) {
-        diagnosis->chain.has[at] = true;
+              .kind = HOST_CALL) {
+        diagnosis->chain.has[at] |= trace_entry(analysis->run, at)->code >= HOST_CALL_REVOKE;
     }
     const bool is_left_behind =
         IS_ONE_OF(

@@ -20,8 +20,7 @@ uint32_t diagnosis_failed_call(const struct traced_run *run, uint32_t failure)
 /* The operator's failure that stopped the job last, or NO_POSITION if something else did. */
 static uint32_t last_failure(const struct traced_run *run, uint32_t end)
 {
-    const uint32_t stop =
-        LAST(run, 0, end, .kind = HOST_JOB_STOPPED, .or_kind = HOST_REGION_STOPPED);
+    const uint32_t stop = LAST(run, 0, end, KINDS(HOST_JOB_STOPPED, HOST_REGION_STOPPED));
     return trace_entry(run, stop)->code == STOP_CAUSE_SINK
                ? trace_find(run, HOST_HALF_FAILED, 0, stop)
                : NO_POSITION;

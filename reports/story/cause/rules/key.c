@@ -87,7 +87,7 @@ static uint32_t find_misdirected_delete(const struct analysis *analysis)
     const uint32_t row = trace_entry(run, last_effect(&analysis->key)->position)->resource;
     bool holds_other = false;
     bool is_unclear = false;
-    FOR_EACH (at, run, 0, analysis->end, .kind = HOST_RECORD, .or_kind = WORLD_REMOVED) {
+    FOR_EACH (at, run, 0, analysis->end, KINDS(HOST_RECORD, WORLD_REMOVED)) {
         const struct journal_entry *entry = trace_entry(run, at);
         const uint32_t issued = entry_sent_at(run, at);
         if (entry->kind == HOST_RECORD) {
@@ -152,11 +152,6 @@ static bool has_removed_rows(const struct analysis *analysis, uint32_t issued)
     return has;
 }
 
-static bool changes_row(const struct traced_run *run, uint32_t at)
-{
-    return entry_stores(trace_entry(run, at)) || entry_removes(trace_entry(run, at));
-}
-
 /* A delete of a row that does not exist leaves no effect. It was applied all the same if its request succeeded,
  * and the older changes of its key were stored only afterwards. */
 static bool has_deleted_nothing(const struct analysis *analysis)
@@ -181,8 +176,11 @@ static bool has_deleted_nothing(const struct analysis *analysis)
     /* Another effect of the request shows when it was applied. Without one, a row that came while the request was
      * under way may also have survived a wrong delete, unless such requests do delete rows. */
     const uint32_t response = analysis_response(analysis, issued);
-    const uint32_t applied =
-        LAST(run, issued, response, .request = entry_request(run, issued), .test = changes_row);
+    const uint32_t applied = LAST(run,
+                                  issued,
+                                  response,
+                                  .request = entry_request(run, issued),
+                                  KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_REMOVED));
     return is_found(applied) ? stored > applied
                              : stored > response || has_removed_rows(analysis, issued);
 }

@@ -3,17 +3,16 @@
 #include "reports/story/cause/rules/rules.h"
 #include "sim/core/engine/group.h"
 
-static bool ends_process(const struct traced_run *run, uint32_t at)
-{
-    return IS_ONE_OF(trace_entry(run, at)->kind, HOST_CRASHED, HOST_CLOSED, HOST_HALF_FAILED);
-}
-
 /* Where the process of an entry ended before the run did. */
 uint32_t release_find_process_end(const struct analysis *analysis, uint32_t position)
 {
     const uint32_t finish = FIRST(analysis->run, 0, analysis->end, .kind = HOST_JOB_FINISHED);
     const uint32_t until = is_found(finish) ? finish : analysis->end;
-    return FIRST(analysis->run, 0, until, .by = position, .test = ends_process);
+    return FIRST(analysis->run,
+                 0,
+                 until,
+                 .by = position,
+                 KINDS(HOST_CRASHED, HOST_CLOSED, HOST_HALF_FAILED));
 }
 
 /* Where auto.offset.reset made the consumer of a Connect task skip the record. */
@@ -77,8 +76,8 @@ void release_gather(struct analysis *analysis)
     release->position = released;
     release->process_end = release_find_process_end(analysis, released);
     release->last_write = then.last_write;
-    if (IS_ONE_OF(
-            trace_entry(run, released)->code, FEED_EXHAUSTED, FEED_RESET_TO_LATEST, FEED_RESUMED)) {
+    const uint8_t how = trace_entry(run, released)->code;
+    if (IS_ONE_OF(how, FEED_EXHAUSTED, FEED_RESET_TO_LATEST, FEED_RESUMED)) {
         release->skip = released;
     } else if (then.last_write <= released &&
                IS_ONE_OF(then.now.place, PLACE_FAILED, PLACE_STAGED, PLACE_GONE)) {
@@ -88,8 +87,7 @@ void release_gather(struct analysis *analysis)
         release->failed_write = find_failed_write(analysis);
         release->is_never_sent = !is_found(release->process_end) && then.last_write == 0;
         /* A whole job commits offsets only for others to read. */
-        release->is_unread = release_is(analysis, FEED_COMMITTED) && !analysis->is_job &&
-                             diagnosis->class == FINDING_LOSS &&
+        release->is_unread = how == FEED_COMMITTED && analysis->is_worker &&
                              analysis_holds(analysis, NEEDS(UNREAD), 0);
     }
 }

@@ -170,17 +170,14 @@ static void tell_worker(struct analysis *analysis)
     say_backlog(analysis, &seen);
 }
 
-static bool reaches_operator(const struct traced_run *run, uint32_t at)
-{
-    return IS_ONE_OF(
-        trace_entry(run, at)->kind, WIRE_ANSWERED, HOST_BARRIER, HOST_COMMIT, HOST_RECORD);
-}
-
 /* The deciding step is the last that an operator should have acted on. */
 static void tell_sink(struct analysis *analysis)
 {
     struct diagnosis *diagnosis = &analysis->diagnosis;
-    const uint32_t last = LAST(analysis->run, 0, analysis->end, .test = reaches_operator);
+    const uint32_t last = LAST(analysis->run,
+                               0,
+                               analysis->end,
+                               KINDS(WIRE_ANSWERED, HOST_BARRIER, HOST_COMMIT, HOST_RECORD));
     diagnosis->position = is_found(last) ? last : analysis->end - 1;
     diagnosis->triggers =
         analysis->run->world->kind_counts[HOST_INJECTED] > 0 ? TRIGGER_FAULT : TRIGGER_NONE;
@@ -299,13 +296,11 @@ void stall_name_silence(struct analysis *analysis)
         analysis->stall.is_of_worker
             ? "this call never gets a response, and the client waits for one without a timeout"
         : failure->owner == OWNER_STREAM
-            ? "the server answers pings but ignores the stream, and the sink "
-              "waits for its response "
-              "without a timeout"
+            ? "the server answers pings but ignores the stream, and the sink waits for its "
+              "response without a timeout"
         : run->world->kind_counts[HOST_CHECKPOINT_TRIGGERED] > 0
             ? "the connection is dead, and the client does not give up; the job stands still until "
-              "its "
-              "checkpoint timeout (10 min by default), and then restarts"
+              "its checkpoint timeout (10 min by default), and then restarts"
             : "the connection is dead, the client does not give up, and no checkpoint timeout ends "
               "the wait";
 }
@@ -443,10 +438,9 @@ static bool shares_record(const struct traced_run *run, uint32_t a, uint32_t b)
 static void add_own_delete(struct analysis *analysis, uint32_t request, uint32_t error)
 {
     const struct traced_run *run = analysis->run;
-    FOR_EACH_BACK (at, run, 0, request, .kind = WIRE_ISSUED) {
+    FOR_EACH_BACK (at, run, 0, request, .kind = WIRE_ISSUED, .meaning = PRINT_DELETES) {
         const bool is_of_message = shares_record(run, at, error) || shares_record(run, at, request);
-        if (trace_message(run, at)->meaning == PRINT_DELETES && is_of_message &&
-            analysis_has_succeeded(analysis, at)) {
+        if (is_of_message && analysis_has_succeeded(analysis, at)) {
             analysis_show(analysis, analysis_response(analysis, at));
             SAY_WHY(analysis,
                     "the worker itself had deleted the object of message %u, with request %u",

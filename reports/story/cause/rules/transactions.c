@@ -18,7 +18,7 @@ find_open_transaction(const struct traced_run *run, uint32_t from, uint32_t unti
 {
     uint32_t *ended =
         text_memory(run->texts, (size_t)world_resource_count(run->world) + 1, sizeof *ended);
-    FOR_EACH (at, run, from, until, .kind = WORLD_REMOVED, .or_kind = WORLD_EXPIRED) {
+    FOR_EACH (at, run, from, until, KINDS(WORLD_REMOVED, WORLD_EXPIRED)) {
         ended[trace_entry(run, at)->resource] = at;
     }
     FOR_EACH (at, run, from, until, .kind = WORLD_CREATED, .test = opens_transaction) {
@@ -46,22 +46,15 @@ static uint32_t find_competitor(const struct traced_run *run, uint32_t waiting)
     return 0;
 }
 
-static bool reports_wait(const struct traced_run *run, uint32_t at)
-{
-    return trace_message(run, at)->meaning == PRINT_WAITS;
-}
-
-static bool ends_wait(const struct traced_run *run, uint32_t at)
-{
-    return IS_ONE_OF(trace_entry(run, at)->kind, WIRE_ANSWERED, HOST_CRASHED, HOST_CLOSED);
-}
-
 /* The last response that reports a wait for a lock, if its operator has heard nothing since. */
 uint32_t stall_find_lock_wait(const struct analysis *analysis)
 {
-    FOR_EACH_BACK (
-        at, analysis->run, 0, analysis->end, .kind = WIRE_ANSWERED, .test = reports_wait) {
-        if (!HAS(analysis->run, at + 1, analysis->end, .by = at, .test = ends_wait)) {
+    FOR_EACH_BACK (at, analysis->run, 0, analysis->end, .meaning = PRINT_WAITS) {
+        if (!HAS(analysis->run,
+                 at + 1,
+                 analysis->end,
+                 .by = at,
+                 KINDS(WIRE_ANSWERED, HOST_CRASHED, HOST_CLOSED))) {
             return at;
         }
     }
