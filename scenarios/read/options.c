@@ -243,10 +243,24 @@ bool option_is_for(enum option_id id, const char *kind)
     return texts[id].kinds[0] == '\0' || words_contain(texts[id].kinds, bytes_of_text(kind));
 }
 
+/* The options of `check` that choose its runs, or compare them with other runs. libFuzzer chooses those of `fuzz`. */
+#define CHOOSE_RUNS                                                                                \
+    "--seeds --seed-from --jobs --shard --quick --checklist --all-cells --time-limit --survive "   \
+    "--repeat --trace --base --baseline --remedies"
+
+bool option_is_of_command(enum option_id id, const char *command)
+{
+    const char *commands = texts[id].commands;
+    if (strcmp(command, "fuzz") == 0 && words_contain(commands, BYTES_LITERAL("check"))) {
+        return !words_contain(CHOOSE_RUNS, bytes_of_text(texts[id].name));
+    }
+    return words_contain(commands, bytes_of_text(command));
+}
+
 void options_of_command(const char *command, enum option_id allowed[OPTION_COUNT])
 {
     for (enum option_id id = OPTION_NONE + 1; id < OPTION_COUNT; id++) {
-        if (words_contain(texts[id].commands, bytes_of_text(command))) {
+        if (option_is_of_command(id, command)) {
             *allowed++ = id;
         }
     }

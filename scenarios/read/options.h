@@ -58,6 +58,7 @@ struct options {
     /* The flags by which a printed command refers to this check, and whether it needs no others. */
     const char *check_selection_or_null;
     bool is_check_selection_whole;
+    bool fuzzes;          /* the check is that of `fuzz` */
     uint64_t deadline_ms; /* of the time limit, as wall_milliseconds; 0: none */
 };
 
@@ -118,6 +119,8 @@ bool option_may_repeat(enum option_id id);
 
 /* kind: "worker", "job", "sql", "flink", "connect", "python" or "c". */
 bool option_is_for(enum option_id id, const char *kind);
+
+bool option_is_of_command(enum option_id id, const char *command);
 
 /* List the options that a command takes, ended by OPTION_NONE. */
 void options_of_command(const char *command, enum option_id allowed[OPTION_COUNT]);

@@ -184,7 +184,7 @@ enum status sql_job_check(const struct options *options, sql_checker *check)
     own.given[OPTION_NO_COVERAGE] |= options->coverage == NULL && options->base == NULL &&
                                      options->service == NULL && options->upgrade_from == NULL &&
                                      options->upgrade_classpath == NULL &&
-                                     !options->given[OPTION_TLS];
+                                     !options->given[OPTION_TLS] && !options->fuzzes;
     struct spares *spares = options->spares_or_null == NULL ? spares_create() : NULL;
     own.spares_or_null = spares != NULL ? spares : options->spares_or_null;
     const enum status status = check_sinks(&own, check);

@@ -61,6 +61,12 @@ static const struct command commands[] = {
      1,
      ANY_NUMBER,
      command_check},
+    {"fuzz",
+     "[NAME...|JOB.sql...|CLASS|CONNECTOR.json|FILE.py|PLUGIN.so|SINK] [-- COMMAND...]",
+     "search further than check does, with libFuzzer",
+     1,
+     ANY_NUMBER,
+     command_fuzz},
     {"run",
      "SCENARIO...",
      "sweep the seeds of scenarios and judge what the services did",
@@ -169,6 +175,12 @@ static const struct command *find_command(const char *name)
         }
     }
     return NULL;
+}
+
+/* Both take the name of a program, or of a check in sinkproof.yaml. */
+static bool makes_check(const struct command *command)
+{
+    return command->run == command_check || command->run == command_fuzz;
 }
 
 /* The overview leads with these. The other commands are for scenarios and sinks in C. */
@@ -305,7 +317,7 @@ static bool asks_for_help(size_t count, const char **words)
 static const char *
 take_worker(const struct command *command, struct text_pool *texts, struct options *options)
 {
-    const bool has_subject = command->run == command_check || command->run == command_timing;
+    const bool has_subject = makes_check(command) || command->run == command_timing;
     const bool has_one_file = command->run == command_shrink || command->run == command_explain;
     if (!has_subject && !has_one_file && command->run != command_replay) {
         return NULL;
@@ -330,7 +342,7 @@ adjust(const struct command *command, struct text_pool *texts, struct options *o
     }
     const bool may_have_subject = command->run == command_timing || command->run == command_explore;
     const bool has_subject =
-        command->run == command_check || (may_have_subject && check_subject_is_named(options));
+        makes_check(command) || (may_have_subject && check_subject_is_named(options));
     const char *sink = has_subject ? options->arguments[0] : options->sink;
     enum option_id allowed[OPTION_COUNT];
     options_of_command(command->name, allowed);
@@ -344,9 +356,8 @@ adjust(const struct command *command, struct text_pool *texts, struct options *o
             misplaced,
             has_subject ? "" : ", which --sink names,");
     }
-    /* Only these two commands report lines of the sink. */
-    options->given[OPTION_NO_COVERAGE] |=
-        command->run != command_check && command->run != command_replay;
+    /* Only these commands report lines of the sink. */
+    options->given[OPTION_NO_COVERAGE] |= !makes_check(command) && command->run != command_replay;
     hosted_adjust(options, sink);
     problem = connect_adjust(texts, options, sink);
     problem = problem != NULL ? problem : sql_adjust(texts, options, has_subject);
@@ -396,7 +407,7 @@ static enum status run_command(const struct command *command, const struct comma
     options.check_names_or_null = line->project.check_names;
     options.check_selection_or_null = line->project.selection;
     options.is_check_selection_whole = line->project.is_selection_whole;
-    if (command->run == command_check && options.config != NULL) {
+    if (makes_check(command) && options.config != NULL) {
         complain("check: --config: not allowed with a worker's command after --");
         return STATUS_USAGE;
     }
@@ -404,7 +415,7 @@ static enum status run_command(const struct command *command, const struct comma
         complain("check: --remedies: not allowed with --for, --time-limit, --seed-from or --shard");
         return STATUS_USAGE;
     }
-    if (command->run != command_check && summary_harm_named(options.stop_at) != SEVERITY_NONE) {
+    if (!makes_check(command) && summary_harm_named(options.stop_at) != SEVERITY_NONE) {
         complain("%s: --stop-at \"%s\": only check knows harms; allowed: an oracle, or any",
                  command->name,
                  options.stop_at);
@@ -461,7 +472,7 @@ static enum status dispatch(size_t count, const char **words, const char *progra
     }
     const struct command_line line = {
         .program = program, .command = command->name, .words = words + 1, .count = count - 1};
-    if (command->run == command_check) {
+    if (makes_check(command)) {
         return project_checks_run(&line, run_line);
     }
     if (command->run == command_gate) {

@@ -28,7 +28,7 @@ static bool is_abandoned(const char *name, const char *ending)
 static struct bytes ignore_file(struct text_pool *texts)
 {
     const char *text = "# Written by sinkproof. A replay needs only the .json files.\n"
-                       "/.gitignore\n.findings/\n/windows/\n/explore/\n";
+                       "/.gitignore\n.findings/\n/windows/\n/explore/\n/fuzz/\n";
     for (struct bytes rest = BYTES_LITERAL(IGNORED_ENDINGS); rest.size > 0;) {
         text = text_format(texts, "%s*%s\n", text, text_copy(texts, words_split(&rest, ' ')));
     }
@@ -48,7 +48,7 @@ enum err out_folder_make(const char *path)
     for (size_t i = 0; i < count; i++) {
         const char *ending = strrchr(names[i], '.') == NULL ? "" : strrchr(names[i], '.');
         is_ours &= words_contain(IGNORED_ENDINGS " .json", bytes_of_text(ending)) ||
-                   words_contain("windows explore", bytes_of_text(names[i]));
+                   words_contain("windows explore fuzz", bytes_of_text(names[i]));
         if (ending[0] != '\0' && is_abandoned(names[i], ending)) {
             (void)unlink(text_format(&texts, "%s/%s", path, names[i]));
         }

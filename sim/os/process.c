@@ -45,7 +45,7 @@ NORETURN static void become(struct words *words, int input, int output, int erro
     _exit(NOT_STARTED);
 }
 
-static int wait_for(pid_t pid)
+int process_wait(pid_t pid)
 {
     int status = 0;
     while (pid > 0 && waitpid(pid, &status, 0) < 0 && errno == EINTR) {
@@ -56,7 +56,7 @@ static int wait_for(pid_t pid)
     return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
 }
 
-int process_run(const char *const *words, const char *log)
+pid_t process_spawn(const char *const *words, int input, const char *log)
 {
     struct words copied;
     words_copy(&copied, words);
@@ -67,11 +67,15 @@ int process_run(const char *const *words, const char *log)
         if (output < 0) {
             _exit(NOT_STARTED);
         }
-        become(&copied, -1, output, output);
+        become(&copied, input, output, output);
     }
-    const int status = wait_for(pid);
     text_pool_fini(&copied.texts);
-    return status;
+    return pid;
+}
+
+int process_run(const char *const *words, const char *log)
+{
+    return process_wait(process_spawn(words, -1, log));
 }
 
 /* All that comes, up to OUTPUT_MAX; what is beyond is read and dropped. */
@@ -121,7 +125,7 @@ read_from(const char *const *words, int input, struct text_pool *texts, struct b
         *output = read_all(texts, ends[0]);
     }
     (void)close(ends[0]);
-    const int status = wait_for(pid);
+    const int status = process_wait(pid);
     text_pool_fini(&copied.texts);
     return status;
 }

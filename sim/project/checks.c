@@ -22,6 +22,11 @@ static bool is_matrix(const struct request *request)
     return request->page_or_null != NULL;
 }
 
+static bool is_fuzz(const struct request *request)
+{
+    return strcmp(request->line->command, "fuzz") == 0;
+}
+
 static bool may_run(const struct request *request, const struct project_check *check)
 {
     return !is_matrix(request) || matrix_layout_has(request->checks->statements, check);
@@ -114,7 +119,7 @@ has_flag(const struct request *request, const struct project_check *check, enum 
 
 static bool has_base(const struct request *request, const struct project_check *check)
 {
-    return has_flag(request, check, OPTION_BASE) && is_compared(check);
+    return has_flag(request, check, OPTION_BASE) && is_compared(check) && !is_fuzz(request);
 }
 
 static bool has_budget(const struct project_check *check)
@@ -136,7 +141,7 @@ add_ending(const struct request *request, const struct project_check *check, str
         *BUFFER_ADD(words, const char *) = "--stop-at=any";
     }
     if (kind == EXPECTATION_REFUSAL && !has_budget(check) && !has_budget(&request->given)) {
-        *BUFFER_ADD(words, const char *) = "--seeds=1";
+        *BUFFER_ADD(words, const char *) = is_fuzz(request) ? "--max-runs=1" : "--seeds=1";
     }
 }
 
@@ -167,7 +172,8 @@ static void
 list_words(const struct request *request, const struct project_check *check, struct buffer *words)
 {
     for (const struct project_flag *flag = check->flags; flag != NULL; flag = flag->next) {
-        if (request_keeps(request, flag)) {
+        if (request_keeps(request, flag) &&
+            option_is_of_command(flag->id, request->line->command)) {
             add_flag(request, check, *flag, words);
         }
     }
@@ -270,7 +276,7 @@ static struct project_results select_checks(const struct request *request)
                 .outcome = {.texts = request->texts,
                             .expectation = check->expectation,
                             .index = results.count,
-                            .is_shortened = has_budget(&request->given)},
+                            .is_shortened = has_budget(&request->given) || is_fuzz(request)},
             };
             results.count++;
         }

@@ -24,6 +24,7 @@ command_function command_diff;
 command_function command_digests;
 command_function command_explore;
 command_function command_explain;
+command_function command_fuzz;
 command_function command_gate;
 command_function command_init;
 command_function command_judge;

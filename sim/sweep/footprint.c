@@ -106,10 +106,12 @@ static void add_journal(struct footprint *footprint, const struct world *world)
 
 void footprint_read(struct footprint *footprint,
                     const struct reproducer *reproducer,
-                    struct hosted *hosted)
+                    struct hosted *hosted_or_null)
 {
     const struct world *world = reproducer_world(reproducer);
-    line_coverage_take_branches(hosted, footprint, add_branch);
+    if (hosted_or_null != NULL) {
+        line_coverage_take_branches(hosted_or_null, footprint, add_branch);
+    }
     if (world == NULL) {
         return;
     }

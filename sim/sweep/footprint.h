@@ -1,4 +1,4 @@
-/* What one run of a hosted program has reached, as a set of features. A search looks for runs with new ones.
+/* What one run has reached, as a set of features. A search looks for runs with new ones.
  *
  * Branches alone say little about a sink, since most of its bugs are code that is missing. So the set also has
  * what happened to the program, and what it did next. A feature is a digest, cut to the number of a bit. */
@@ -12,7 +12,7 @@ constexpr uint32_t footprint_word_bits = 64;
 constexpr uint32_t footprint_part_words = footprint_part_bits / footprint_word_bits;
 
 enum footprint_part : uint8_t {
-    /* Of the program's own code. For Python and for workers, these are lines. */
+    /* Of the program's own code. For Python and for workers, these are lines. A sink in C has none. */
     FOOTPRINT_BRANCHES = 0,
     /* The places that send requests, and the kinds of journal entry. Like branches, these are soon exhausted. */
     FOOTPRINT_EVENTS,
@@ -31,7 +31,7 @@ struct hosted;
 /* Add the reproducer's last run, and the branches that this process has reached since the last call. */
 void footprint_read(struct footprint *footprint,
                     const struct reproducer *reproducer,
-                    struct hosted *hosted);
+                    struct hosted *hosted_or_null);
 
 /* Add one part of another footprint. Returns the number of features that are new. */
 uint32_t

@@ -4,6 +4,7 @@
 #include "sim/hosted/attempts/driver.h"
 #include "sim/os/files.h"
 #include "sim/worker/line_files.h"
+#include "sinks/base/digest.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -152,11 +153,32 @@ struct code line_coverage_since_reset(struct hosted *hosted, struct text_pool *t
                                   : (struct code){0};
 }
 
+/* Files are told apart by their base names, because folders differ between machines. */
+static void
+take_lines(struct hosted *hosted, void *context, void (*see)(void *context, uint64_t line))
+{
+    struct text_pool texts = {0};
+    const struct code code = line_coverage_since_reset(hosted, &texts);
+    for (const struct code_method *at = code.methods; at < code.methods + code.count; at++) {
+        const char *slash = strrchr(at->file, '/');
+        const uint64_t file = digest_bytes(bytes_of_text(slash == NULL ? at->file : slash + 1));
+        for (size_t i = 0; i < at->line_count; i++) {
+            if (at->lines[i].has_run) {
+                see(context, file + at->lines[i].number);
+            }
+        }
+    }
+    line_coverage_reset(hosted);
+    text_pool_fini(&texts);
+}
+
 void line_coverage_take_branches(struct hosted *hosted,
                                  void *context,
                                  void (*see)(void *context, uint64_t branch))
 {
-    if (is_measuring(hosted) && !hosted->is_spoiled) {
+    if (has_line_files(hosted)) {
+        take_lines(hosted, context, see);
+    } else if (is_measuring(hosted) && !hosted->is_spoiled) {
         json_t *reply = ask(hosted, json_pack("{s:s}", "op", "take_branches"));
         json_t *branches = json_object_get(reply, "branches");
         for (size_t i = 0; i < json_array_size(branches); i++) {

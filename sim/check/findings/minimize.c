@@ -318,12 +318,14 @@ static bool fails_as_found(struct search *search)
     }
     search->scenario->config.is_impatient = search->is_impatient;
     reproducer_use(search->reproducer, search->scenario);
+    /* A seeded probe that took its process with it has left no tape. */
+    const bool has_tape = search->probe_or_null != NULL && !search->probe_or_null->is_seeded;
+    const uint64_t seed = search->probe_or_null == NULL ? best->finding.seed : tape.identity;
     bool does = false;
     for (uint32_t left = reproducer_tries(search->scenario); left > 0 && !does; left--) {
         does = fails(search,
-                     search->probe_or_null == NULL
-                         ? reproducer_seed_request(search->scenario, best->finding.seed)
-                         : reproducer_tape_request(&tape));
+                     !has_tape ? reproducer_seed_request(search->scenario, seed)
+                               : reproducer_tape_request(&tape));
     }
     return does;
 }

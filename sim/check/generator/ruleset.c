@@ -145,6 +145,22 @@ static uint64_t draw_steps(const struct alternative *range, uint64_t random)
     return digest_mix(random) % ((range->step_count >> (random >> 8) % halvings) + 1);
 }
 
+struct pick
+ruleset_draw_in(const struct ruleset *rules, uint32_t pick, uint32_t alternative, uint64_t random)
+{
+    const struct alternative *range = &rules->draws[pick]->alternatives[alternative];
+    return (struct pick){alternative, draw_steps(range, digest_mix(random))};
+}
+
+bool ruleset_can_draw(const struct ruleset *rules, uint32_t index, struct pick pick)
+{
+    if (index >= rules->pick_count || pick.alternative >= rules->draws[index]->alternative_count) {
+        return false;
+    }
+    const struct alternative *alternative = &rules->draws[index]->alternatives[pick.alternative];
+    return alternative->weight > 0 && pick.steps <= alternative->step_count;
+}
+
 void ruleset_draw(const struct ruleset *rules, uint64_t seed, struct pick *recipe)
 {
     for (uint32_t pick = 0; pick < rules->pick_count; pick++) {
@@ -155,8 +171,7 @@ void ruleset_draw(const struct ruleset *rules, uint64_t seed, struct pick *recip
              index++) {
             left -= term->alternatives[index].weight;
         }
-        recipe[pick] =
-            (struct pick){index, draw_steps(&term->alternatives[index], digest_mix(random))};
+        recipe[pick] = ruleset_draw_in(rules, pick, index, random);
     }
     for (uint32_t i = 0; i < rules->condition_count; i++) {
         recipe[rules->conditions[i].pick].alternative = rules->conditions[i].is_lifted ? 1 : 0;

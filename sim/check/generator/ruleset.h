@@ -104,6 +104,13 @@ void ruleset_confine(const struct ruleset *rules, struct setting_value *values);
 
 void ruleset_draw(const struct ruleset *rules, uint64_t seed, struct pick *recipe);
 
+/* A value of one alternative of a pick, spread as in ruleset_draw. */
+struct pick
+ruleset_draw_in(const struct ruleset *rules, uint32_t pick, uint32_t alternative, uint64_t random);
+
+/* Whether ruleset_draw can give this value at an index, which may be any number. */
+bool ruleset_can_draw(const struct ruleset *rules, uint32_t index, struct pick pick);
+
 /* The highest `steps` of an alternative of a pick. */
 uint64_t ruleset_step_count(const struct ruleset *rules, uint32_t pick, uint32_t alternative);
 

@@ -42,6 +42,12 @@ void probe_enter(struct generator *generator, const struct probe *probe, struct 
     } else {
         scenario_destroy(generator_derive(generator, probe->seed, recipe));
     }
+    for (const struct pick_change *at = probe->changes; at < probe->changes + probe->change_count;
+         at++) {
+        if (ruleset_can_draw(rules, at->index, at->pick)) {
+            recipe[at->index] = at->pick;
+        }
+    }
     for (uint32_t i = 0; i < rules->condition_count; i++) {
         recipe[rules->conditions[i].pick].alternative = rules->conditions[i].is_lifted ? 1 : 0;
     }
@@ -85,5 +91,6 @@ json_t *probe_json(struct generator *generator, struct probe *probe)
 
 struct tape probe_tape(struct probe *probe)
 {
-    return (struct tape){probe->choices, probe->choice_count, PROBE_CHOICES_MAX, probe->seed};
+    const uint64_t identity = probe->identity != 0 ? probe->identity : probe->seed;
+    return (struct tape){probe->choices, probe->choice_count, PROBE_CHOICES_MAX, identity};
 }

@@ -8,6 +8,12 @@
 #define PROBE_NAME_SIZE     240u
 #define PROBE_SETTINGS_SIZE 2048u
 #define PROBE_CHOICES_MAX   4096u
+#define PROBE_CHANGES_MAX   24u
+
+struct pick_change {
+    uint32_t index; /* in a recipe */
+    struct pick pick;
+};
 
 struct probe {
     char name[PROBE_NAME_SIZE]; /* stands in reports where "seed 7" would */
@@ -26,6 +32,13 @@ struct probe {
     const struct scenario *scenario_or_null;
     const char *path; /* of that file */
     bool starts_cold; /* its first attempt must be the first use of a JVM's libraries */
+    /* The fuzzer's probes differ from their seeds. Changes that no seed could draw are ignored. */
+    bool is_fuzzed;
+    bool
+        is_seeded; /* the identity draws the choices as a seed does; its run then records them here */
+    uint64_t identity; /* of the tape; 0: the seed */
+    uint32_t change_count;
+    struct pick_change changes[PROBE_CHANGES_MAX];
     uint32_t choice_count;
     struct tape_entry choices[PROBE_CHOICES_MAX];
 };

@@ -6,6 +6,7 @@
 #include "sim/check/checklist/checklist.h"
 #include "sim/check/findings/minimize.h"
 #include "sim/check/findings/remedies.h"
+#include "sim/check/fuzz/fuzz.h"
 #include "sim/check/hosted.h"
 #include "sim/check/memory/experiments.h"
 #include "sim/check/plan/plan.h"
@@ -362,7 +363,9 @@ static enum status run_stages(struct check *check, struct check_evidence *eviden
     }
     status = status == STATUS_OK ? fit_stage(stages) : status;
     status = status == STATUS_OK ? remedies_screen(check->remedy_or_null, stages) : status;
-    status = status == STATUS_OK ? run_sources(&schedule, evidence) : status;
+    if (status == STATUS_OK) {
+        status = options->fuzzes ? fuzz_run(stages) : run_sources(&schedule, evidence);
+    }
     status = status == STATUS_OK ? older_state_run(stages, &evidence->lacks_older_state) : status;
     status = status == STATUS_OK ? quotas_project(stages, &evidence->quotas) : status;
     status = status == STATUS_OK ? finish_seeds(&schedule, evidence) : status;

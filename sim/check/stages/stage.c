@@ -4,6 +4,7 @@
 #include "sim/check/findings/question_runs.h"
 #include "sim/check/findings/unconfirmed.h"
 #include "sim/check/seeds/saturation.h"
+#include "sim/check/trial_run/optional_field.h"
 #include "sim/check/verdict/survey.h"
 #include "sim/os/interrupt.h"
 #include "sim/os/progress.h"
@@ -50,7 +51,7 @@ bool stages_include_all(const struct options *options)
 
 bool stages_include_seeds(const struct options *options)
 {
-    return names_seeds(options) || !options->given[OPTION_CHECKLIST];
+    return !options->fuzzes && (names_seeds(options) || !options->given[OPTION_CHECKLIST]);
 }
 
 enum status
@@ -169,13 +170,24 @@ choose(void *context, const struct choice_site *site, lane who, uint32_t ordinal
     return value;
 }
 
+static void keep_choices(struct probe *probe, struct tape recorded)
+{
+    probe->is_seeded = false;
+    probe->choice_count = recorded.count < PROBE_CHOICES_MAX ? recorded.count : PROBE_CHOICES_MAX;
+    memcpy(probe->choices, recorded.entries, probe->choice_count * sizeof *probe->choices);
+}
+
 static void run_probe(const struct batch_run *run, struct reproducer *reproducer, struct slot *slot)
 {
     struct chooser chooser = {&run->batch, reproducer, slot};
     const struct scenario *saved = slot->probe.scenario_or_null;
     const struct tape tape = saved != NULL ? saved->tape : probe_tape(&slot->probe);
-    struct run_request request = reproducer_tape_request(&tape);
+    struct run_request request =
+        slot->probe.is_seeded
+            ? reproducer_seed_request(reproducer_scenario(reproducer), tape.identity)
+            : reproducer_tape_request(&tape);
     request.keep_trace = true;
+    request.choice.offer_capacity = run->batch.offer_capacity;
     if (run->batch.choose != NULL) {
         slot->probe.choice_count = 0;
         request.choice = (struct choice_options){.mode = CHOICE_POLICY,
@@ -195,6 +207,9 @@ static void run_probe(const struct batch_run *run, struct reproducer *reproducer
         survey_tally(run->stages->generator, result, slot->summary.tallies);
     }
     (void)sweep_add_by_cause(run->stages->accepted, reproducer, &request, 0, &slot->summary);
+    if (world != NULL && slot->probe.is_fuzzed) {
+        keep_choices(&slot->probe, reproducer_recorded(reproducer));
+    }
     if (world != NULL) {
         summary_add_extent(&slot->summary, reproducer_scenario(reproducer), world, result);
         if (run->batch.observe != NULL) {
@@ -229,6 +244,9 @@ static bool work(void *context, void *state, void *memory, uint64_t item)
     if (slot->probe.scenario_or_null != NULL) {
         run_saved(run, slot);
         return true;
+    }
+    if (slot->probe.is_fuzzed) {
+        optional_field_settle(generator);
     }
     struct pick *recipe = memory_take(generator_recipe_size(generator));
     probe_enter(generator, &slot->probe, recipe);

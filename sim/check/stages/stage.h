@@ -56,7 +56,8 @@ struct stage_batch {
     const char *title; /* of the progress line */
     uint64_t count;
     size_t data_size;
-    bool leaves_notes; /* the runs add to a hosted sink's notes, restarts and line coverage */
+    uint32_t offer_capacity; /* for `observe`; see choice_options */
+    bool leaves_notes;       /* the runs add to a hosted sink's notes, restarts and line coverage */
     void *context;
     /* Fill a zeroed probe. Earlier probes of the batch may not have been taken yet. */
     void (*describe)(void *context, uint64_t index, struct probe *probe, void *data);
@@ -69,7 +70,7 @@ struct stage_batch {
 };
 
 /* --seeds and --for select the seeds alone, --checklist the checklist alone, and together both. With
- * none of them, every stage runs. */
+ * none of them, every stage runs. `fuzz` has neither. */
 bool stages_include_all(const struct options *options);
 bool stages_include_seeds(const struct options *options);
 

@@ -61,15 +61,23 @@ void optional_field_after_sweep(struct generator *generator)
     }
 }
 
+void optional_field_settle(struct generator *generator)
+{
+    if (!is_drawn(generator)) {
+        return;
+    }
+    struct board *board = hosted_board(generator->session->hosted_or_null);
+    if (board->optional_field == BOARD_UNKNOWN) {
+        board->optional_field = is_stored(generator) ? BOARD_YES : BOARD_NO;
+    }
+    optional_field_after_sweep(generator);
+}
+
 const struct scenario *optional_field_scenario_of(void *context, uint64_t seed)
 {
     struct generator *generator = context;
     if (is_drawn(generator) && has_field(generator_scenario_of(generator, seed)->config.job.log)) {
-        struct board *board = hosted_board(generator->session->hosted_or_null);
-        if (board->optional_field == BOARD_UNKNOWN) {
-            board->optional_field = is_stored(generator) ? BOARD_YES : BOARD_NO;
-        }
-        optional_field_after_sweep(generator);
+        optional_field_settle(generator);
     }
     return generator_scenario_of(generator, seed);
 }

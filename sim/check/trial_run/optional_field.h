@@ -9,6 +9,9 @@
 
 void optional_field_add_rule(struct generator *generator);
 
+/* In a worker: make that run now, unless some worker has. */
+void optional_field_settle(struct generator *generator);
+
 /* generator_scenario_of, for the workers of a sweep. */
 const struct scenario *optional_field_scenario_of(void *context, uint64_t seed);
 

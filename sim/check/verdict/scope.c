@@ -46,12 +46,14 @@ static void fill_untested(struct generator *generator, struct report_scope *scop
     scope->untested = lines_of(texts, hosted_untested(generator), &scope->untested_count);
     /* The gaps of such a worker say the rest. */
     const bool is_in_real_time = !engine_descriptor_of(generator->settings.sink)->has_virtual_time;
-    const char *checklist = scope->checklist_or_null == NULL
-                                ? "each call with each failure (--checklist adds that)\n"
-                            : !stages_include_seeds(generator->session->options) && !is_in_real_time
-                                ? "several faults in one run, large jobs and long delays (a check "
-                                  "without --checklist has them)\n"
-                                : "";
+    const char *checklist =
+        generator->session->options->fuzzes
+            ? "each call with each failure, and recovery windows (sinkproof check has them)\n"
+        : scope->checklist_or_null == NULL ? "each call with each failure (--checklist adds that)\n"
+        : !stages_include_seeds(generator->session->options) && !is_in_real_time
+            ? "several faults in one run, large jobs and long delays (a check "
+              "without --checklist has them)\n"
+            : "";
     const char *quick =
         generator->session->options->given[OPTION_QUICK]
             ? "most fault cases and seeds, long jobs, and recovery windows that you do not "

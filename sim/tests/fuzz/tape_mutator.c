@@ -1,10 +1,10 @@
 /* The tape fuzzer's own mutator and crossover; linked into fuzz_tape, and left out of fuzz_tape_plain,
  * which has libFuzzer's. */
 #include "scenarios/read/services/catalogue.h"
+#include "sim/core/search/tape_moves.h"
 #include "sim/core/tape/tape.h"
 #include "sim/core/world.h"
 #include "sim/tests/fuzz/tape_bench.h"
-#include "sim/tests/fuzz/tape_moves.h"
 
 /* Of four crossovers that libFuzzer asks for, three are left to the mutator: it asks for both alike. */
 #define CROSSOVER_ONE_IN 4

@@ -16,8 +16,8 @@ from .table import Command, fill
 OFFLINE = "tools/interop/offline"
 NO_NAMESPACE = 77
 TIME_LIMIT = "3h"
-WITH_RESULT = {"check", "run", "timing", "explore", "explain", "serve", "judge", "merge"}
-WITH_FAILURES = {"check", "run", "timing", "explore"}
+WITH_RESULT = {"check", "fuzz", "run", "timing", "explore", "explain", "serve", "judge", "merge"}
+WITH_FAILURES = {"check", "fuzz", "run", "timing", "explore"}
 
 
 @dataclass(frozen=True)

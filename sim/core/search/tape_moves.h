@@ -1,8 +1,8 @@
 /* What the tape fuzzer's mutator does: moves on entries and spans of a tape, with what a run under it
  * was offered. A byte that is changed at random names a draw that no run makes; each of these moves
  * names one that the run made. */
-#ifndef SIM_TESTS_FUZZ_TAPE_MOVES_H
-#define SIM_TESTS_FUZZ_TAPE_MOVES_H
+#ifndef SIM_CORE_SEARCH_TAPE_MOVES_H
+#define SIM_CORE_SEARCH_TAPE_MOVES_H
 
 #include "sim/core/tape/choice.h"
 

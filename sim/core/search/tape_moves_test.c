@@ -1,8 +1,7 @@
 /* The moves of the tape fuzzer's mutator: each makes of a tape another one that names draws which were
  * offered.
- * link: sim/tests/fuzz/tape_moves
  */
-#include "sim/tests/fuzz/tape_moves.h"
+#include "sim/core/search/tape_moves.h"
 
 #include "sim/core/tape/tape.h"
 #include "sinks/base/test.h"

@@ -1,4 +1,4 @@
-#include "sim/tests/fuzz/tape_moves.h"
+#include "sim/core/search/tape_moves.h"
 
 #include "sim/core/tape/tape.h"
 #include "sinks/base/digest.h"
