@@ -50,7 +50,9 @@ struct input {
     uint64_t number;
     struct bytes data;
     struct peer *peer_or_null; /* OPEN, HTTP, KAFKA; not recorded */
-    bool has_expired_token;    /* OPEN, HTTP; tokens expire only in virtual time */
+    struct bytes
+        metadata; /* OPEN: of a method that is not Google's, as lines "name: value"; not recorded */
+    bool has_expired_token; /* OPEN, HTTP; tokens expire only in virtual time */
 };
 
 #endif

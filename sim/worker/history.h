@@ -45,6 +45,9 @@ enum worker_sight {
     SIGHT_HOSTS,
     SIGHT_SIDE_PROGRAM,
     SIGHT_DATABASE,
+    /* Marks, in either time. */
+    SIGHT_LONG_RUN,
+    SIGHT_KEYS,
 };
 
 struct worker_archive;

@@ -11,6 +11,7 @@
 #include "sim/process/driver/instant_calls.h"
 #include "sim/process/driver/timer_grid.h"
 #include "sim/worker/databases/databases.h"
+#include "sim/worker/databases/state.h"
 #include "sim/worker/exit_trace.h"
 #include "sim/worker/network.h"
 #include "sim/worker/output_aside.h"
@@ -570,8 +571,11 @@ static void start(struct instance *instance, const struct sink_env *env)
     instance->run.calls.kafka_clusters_or_null =
         instance->worker->command.is_flink_job ? &instance->worker->graph.clusters : NULL;
     calls_init(&instance->run.calls, &hosted->allocator);
-    instance->run.api_calls =
-        (struct api_calls){&instance->worker->surroundings.setup, pass_input, instance, {0}};
+    instance->run.api_calls = (struct api_calls){&instance->worker->surroundings.setup,
+                                                 &instance->worker->resources.databases->apis.keys,
+                                                 pass_input,
+                                                 instance,
+                                                 {0}};
     push_add(instance->worker->push, env, instance->network, hosted->run.now);
     instance->run.call_log =
         call_log_open(&instance->worker->call_log,

@@ -42,6 +42,7 @@ struct stream {
     uint64_t call; /* 0 until the headers are complete */
     nanos timeout;
     char path[PATH_SIZE_MAX];
+    const char *metadata_or_null;
     uint8_t encoding; /* enum encoding */
     bool is_grpc;
     bool has_expired_token;
@@ -229,6 +230,9 @@ static void forward(struct stream *stream, enum input_kind kind, struct bytes da
                                   .number = stream->timeout,
                                   .data = data,
                                   .peer_or_null = &stream->peer,
+                                  .metadata = bytes_of_text(stream->metadata_or_null == NULL
+                                                                ? ""
+                                                                : stream->metadata_or_null),
                                   .has_expired_token = stream->has_expired_token});
     }
 }
@@ -343,6 +347,14 @@ static int on_header(nghttp2_session *session,
     struct bytes text = {value, value_size};
     if (stream == NULL || stream->call != 0) {
         return 0;
+    }
+    if (name[0] != ':' && !words_start_with(stream->path, "/google.")) {
+        stream->metadata_or_null =
+            text_format(&stream->texts,
+                        "%s%s: %s\n",
+                        stream->metadata_or_null == NULL ? "" : stream->metadata_or_null,
+                        text_copy(&stream->texts, key),
+                        text_copy(&stream->texts, text));
     }
     if (words_equal(key, ":path")) {
         /* A longer one names no method, and its start is enough for the report. */

@@ -10,8 +10,14 @@ static bool is_mail(const struct api_endpoint *endpoint)
     return strncmp(endpoint->call, MAIL_METHOD " ", strlen(MAIL_METHOD " ")) == 0;
 }
 
-static const char *meaning_of(const struct api_endpoint *endpoint)
+static const char *meaning_of(struct text_pool *texts, const struct api_endpoint *endpoint)
 {
+    if (endpoint->key.name_or_null != NULL) {
+        return text_format(texts,
+                           "takes effect once for each idempotency key, within 24 hours, if the "
+                           "API takes %s as one",
+                           endpoint->key.name_or_null);
+    }
     if (is_mail(endpoint)) {
         return "sends an e-mail each time";
     }
@@ -41,9 +47,6 @@ static const char *meaning_of(const struct api_endpoint *endpoint)
 
 static const char *sign_of_read(const struct api_endpoint *endpoint)
 {
-    if (strncmp(endpoint->call, "GET ", strlen("GET ")) == 0) {
-        return "by its method, although it sends a message and its response shapes nothing";
-    }
     return endpoint->is_tried ? "because its response shapes what the worker stores"
            : google_hosts_contain(endpoint->table, strcspn(endpoint->table, "/"))
                ? "because --setup responds in place of a model"
@@ -76,8 +79,32 @@ struct report_question api_question_of_repeat(struct text_pool *texts,
         .remedy =
             is_mail(endpoint)
                 ? "if not, use an API for e-mail that has idempotency keys, since SMTP has none"
-                : "if not, send an idempotency key that follows from the message; if the call only "
-                  "reads, give its entry in --setup `read: true`"};
+                : "if not, and the API has idempotency keys, send one that follows from the "
+                  "message; if the call only reads, give its entry in --setup `read: true`"};
+}
+
+struct report_question api_question_of_key(struct text_pool *texts,
+                                           const struct api_endpoint *endpoint)
+{
+    const char *host =
+        text_format(texts, "%.*s", (int)strcspn(endpoint->table, "/"), endpoint->table);
+    const char *name =
+        endpoint->key.name_or_null == NULL ? "Idempotency-Key" : endpoint->key.name_or_null;
+    return (struct report_question){
+        .id = text_format(texts, "respects-key/%s", host),
+        .text = text_format(texts,
+                            "%s was sent twice for one message, with the same %s. sinkproof took "
+                            "that for an idempotency key, and let the call take effect once. Does "
+                            "the documentation of %s promise that?",
+                            endpoint->call,
+                            name,
+                            host),
+        .remedy = text_format(
+            texts, "give its entry in --setup `key: %s` if it does, or `key: none` if not", name),
+        .triggers =
+            text_format(texts,
+                        "key.%s",
+                        question_id(texts, text_format(texts, "key/%s", name)) + strlen("key/"))};
 }
 
 /* The URL may also be that of a collection, as /samples/upsert is. */
@@ -111,8 +138,10 @@ void api_announce(const struct learning *learning, const struct api_server *serv
 {
     for (uint32_t i = 0; i < BUFFER_COUNT(&server->endpoints, struct api_endpoint); i++) {
         const struct api_endpoint *endpoint = BUFFER_AT(&server->endpoints, struct api_endpoint, i);
-        lines_say("api",
-                  text_format(learning->texts, "%s %s", endpoint->call, meaning_of(endpoint)));
+        lines_say(
+            "api",
+            text_format(
+                learning->texts, "%s %s", endpoint->call, meaning_of(learning->texts, endpoint)));
         if (endpoint->has_batches) {
             lines_limit(
                 learning,

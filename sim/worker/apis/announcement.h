@@ -13,6 +13,8 @@ struct report_question api_question_of_read(struct text_pool *texts,
                                             const struct api_endpoint *endpoint);
 
 /* For a call that took effect twice under at-least-once. No reader can remove that copy. */
+struct report_question api_question_of_key(struct text_pool *texts,
+                                           const struct api_endpoint *endpoint);
 struct report_question api_question_of_repeat(struct text_pool *texts,
                                               const struct api_endpoint *endpoint);
 

@@ -21,6 +21,7 @@ struct api_call {
     /* Of gRPC. */
     const char *method_or_null;
     const struct setup_entry *entry_or_null;
+    const char *metadata;
     struct buffer messages; /* JSON objects, separated by commas */
     uint32_t message_count;
     struct text_pool texts;
@@ -202,7 +203,9 @@ with_conditions(struct text_pool *texts, struct bytes encoded, struct bytes head
 static void relay(struct api_calls *calls, struct api_call *call, const struct api_request *request)
 {
     struct text_pool *texts = &call->texts;
-    const struct bytes encoded = api_request_encode(texts, request, calls->setup);
+    struct api_request with_keys = *request;
+    with_keys.keys_or_null = calls->keys;
+    const struct bytes encoded = api_request_encode(texts, &with_keys, calls->setup);
     const struct relay_request first = {
         1, bytes_of_text(protocol_http.name), with_conditions(texts, encoded, request->headers)};
     call->url = http1_word(encoded, 1);
@@ -273,6 +276,7 @@ static bool open_grpc(struct api_calls *calls, const struct input *input)
         struct api_call *call = add_call(calls, input->call, input->peer_or_null);
         call->method_or_null = text_copy(&call->texts, bytes_of_text(method));
         call->entry_or_null = entry;
+        call->metadata = text_copy(&call->texts, input->metadata);
         call->has_expired_token = input->has_expired_token;
     }
     text_pool_fini(&texts);
@@ -288,6 +292,7 @@ static void continue_grpc(struct api_calls *calls, struct api_call *call, const 
         buffer_append(&call->messages, bytes_of_text(api_body_of_protobuf(texts, input->data)));
     }
     struct api_request request = grpc_request(call->method_or_null, call->entry_or_null);
+    request.headers = bytes_of_text(call->metadata);
     if (input->kind == INPUT_HALF_CLOSE || !api_role_writes(api_request_role(texts, &request))) {
         const char *messages = text_copy(texts, buffer_bytes(&call->messages));
         request.body =

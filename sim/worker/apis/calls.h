@@ -10,6 +10,7 @@
 struct api_calls {
     /* set before the first call */
     const struct setup_file *setup;
+    struct api_keys *keys;
     void (*take)(void *context, const struct input *input); /* gets the inputs of the relay */
     void *context;
     /* private */

@@ -3,11 +3,11 @@
 #include "models/values/json_span.h"
 #include "models/wire/frames/protocol.h"
 #include "sim/judge/learn/reference.h"
-#include "sim/judge/learn/variants.h"
 #include "sim/worker/apis/announcement.h"
 #include "sim/worker/databases/state.h"
 #include "sim/worker/learning/laboratory.h"
 #include "sim/worker/learning/trial.h"
+#include "sim/judge/learn/variants.h"
 #include "sinks/base/digest.h"
 
 static struct buffer *endpoints_of(const struct learning *learning)
@@ -97,16 +97,14 @@ bool api_meanings_find_look_ups(struct learning *learning)
          !worker->terms.is_in_real_time && i < BUFFER_COUNT(endpoints, struct api_endpoint);
          i++) {
         const struct api_endpoint endpoint = *BUFFER_AT(endpoints, struct api_endpoint, i);
-        const bool is_get = endpoint.role == API_READS && endpoint.has_message_in_query;
-        if (!(is_get || (endpoint.role == API_ADDS && !endpoint.has_key)) ||
-            endpoint.entry_position == 0) {
+        if (endpoint.role != API_ADDS || endpoint.has_key || endpoint.entry_position == 0) {
             continue;
         }
         struct setup_entry *entry =
             copy_entry(learning->texts, &worker->surroundings.setup, endpoint.entry_position);
         if (entry->kind == SETUP_RESPONSE && entry->response.effect == SETUP_EFFECT_UNKNOWN &&
             entry->response.status < 300 && entry->response.program_or_null == NULL &&
-            shapes_results(learning, entry) != is_get) {
+            shapes_results(learning, entry)) {
             entry->response.effect = SETUP_EFFECT_MAY_READ;
             has_found = true;
         }
@@ -134,6 +132,32 @@ static const struct api_endpoint *endpoint_or_null(const struct learning *learni
     return found;
 }
 
+static void adopt_keys(const struct learning *learning)
+{
+    struct worker_history *history = &learning->worker->history;
+    struct api_keys *keys = &learning->worker->resources.databases->apis.keys;
+    const char *found = api_keys_conclude(keys);
+    if (worker_history_mark(history, SIGHT_KEYS, found[0] != '\0')) {
+        api_keys_adopt(keys,
+                       text_copy(learning->texts,
+                                 worker_history_bytes(history, SIGHT_KEYS, bytes_of_text(found))));
+    }
+    const struct buffer *endpoints = endpoints_of(learning);
+    for (uint32_t i = 0; i < BUFFER_COUNT(endpoints, struct api_endpoint); i++) {
+        struct api_endpoint *endpoint = BUFFER_AT(endpoints, struct api_endpoint, i);
+        if (api_role_adds(endpoint->role)) {
+            endpoint->key = api_keys_of(keys, learning->texts, bytes_of_text(endpoint->table));
+            endpoint->has_key |= endpoint->key.name_or_null != NULL;
+        }
+    }
+}
+
+/* A client may draw a key for each call by itself, which says nothing about what the worker means. */
+static bool is_meant_once(const struct api_endpoint *endpoint)
+{
+    return endpoint->has_key && (endpoint->key.name_or_null == NULL || endpoint->key.is_stable);
+}
+
 /* As for a job with several sinks, the check then has the stronger guarantee, and the judge exempts the rest. */
 void api_meanings_judge_repeats(struct learning *learning)
 {
@@ -141,13 +165,14 @@ void api_meanings_judge_repeats(struct learning *learning)
     struct worker_terms *terms = &learning->worker->terms;
     const char *exempt = "";
     bool is_stronger = false;
+    adopt_keys(learning);
     for (struct reference_output *at = reference->outputs; at != NULL; at = at->next) {
         if (reference_forbids_duplicates(reference, at->name)) {
             continue;
         }
         const struct api_endpoint *endpoint =
             at->is_ignored ? NULL : endpoint_or_null(learning, at->name);
-        if (endpoint != NULL && endpoint->has_key) {
+        if (endpoint != NULL && is_meant_once(endpoint)) {
             is_stronger = true;
             continue;
         }

@@ -4,13 +4,12 @@
 
 #include "sim/worker/learning/state.h"
 
-/* Find the calls whose declared response speaks against their method: a write without a key whose response
- * shapes what the worker stores, and a GET with a message in its query whose response does not. True if there is
- * a new one, so that the trial must be repeated. */
+/* Find the writes without a key whose declared response shapes what the worker stores, since they may be look-ups.
+ * True if there is a new one, so that the trial must be repeated. */
 bool api_meanings_find_look_ups(struct learning *learning);
 
-/* Once the reference is made: forbid repeats of the calls that have an idempotency key, and ask about those of
- * the others. The key shows that the call is meant to take effect once, whatever the guarantee. */
+/* Once the reference is made: find the idempotency keys, forbid repeats of the calls whose key follows the message,
+ * and ask about those of the others. Such a key shows that the call is meant to take effect once, whatever the guarantee. */
 void api_meanings_judge_repeats(struct learning *learning);
 
 #endif

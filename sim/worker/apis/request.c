@@ -10,6 +10,8 @@
 #include "sim/os/masking.h"
 #include "sim/os/words.h"
 #include "sim/worker/apis/body.h"
+#include "sim/worker/apis/keys.h"
+#include "sinks/base/digest.h"
 #include "sinks/port/port.h"
 
 #include <ctype.h>
@@ -59,22 +61,24 @@ struct key {
     struct bytes value; /* empty: there is none */
 };
 
-/* Idempotency-Key is Stripe's and the IETF draft's name, and webhook-id that of Standard Webhooks. */
-static bool is_key_name(struct bytes name, const char *declared_or_null)
+/* Without a name, the key is what calls itself one, as the header Idempotency-Key of the IETF's draft does. */
+static bool is_key_name(struct bytes name, const char *wanted_or_null)
 {
-    if (declared_or_null != NULL) {
-        return name.size == strlen(declared_or_null) && frame_find(name, declared_or_null) == 0;
-    }
-    return has_text(name, "idempoten") || frame_find(name, "webhook-id") == 0;
+    return wanted_or_null == NULL
+               ? has_text(name, "idempoten")
+               : name.size == strlen(wanted_or_null) && frame_find(name, wanted_or_null) == 0;
 }
 
-static struct key key_of(const struct api_request *request)
+static const char *declared_key_or_null(const struct api_request *request)
 {
-    const char *declared =
-        request->entry_or_null == NULL ? NULL : request->entry_or_null->response.key_or_null;
+    return request->entry_or_null == NULL ? NULL : request->entry_or_null->response.key_or_null;
+}
+
+static struct key key_of(const struct api_request *request, const char *name_or_null)
+{
     struct key key = {0};
     for (struct bytes lines = request->headers; http1_next_header(&lines, &key.name, &key.value);) {
-        if (is_key_name(key.name, declared)) {
+        if (is_key_name(key.name, name_or_null)) {
             return key;
         }
     }
@@ -82,7 +86,7 @@ static struct key key_of(const struct api_request *request)
     for (struct bytes rest = bytes_of_text(request->body);
          span_next_member(&rest, &name, &key.value);) {
         key.name = span_is(name, '"') ? span_raw(name) : name;
-        if (is_key_name(key.name, declared) && !words_contain("null true false", key.value)) {
+        if (is_key_name(key.name, name_or_null) && !words_contain("null true false", key.value)) {
             return key;
         }
     }
@@ -136,7 +140,8 @@ static enum api_role role_of_write(const struct api_request *request)
         return request->method[0] == 'P' ? API_REPLACES : API_DELETES;
     }
     /* The receiver of a webhook drops a repeated id without a look at the body. */
-    return has_text(key_of(request).name, "idempoten") ? API_ADDS_CHECKED : API_ADDS;
+    return is_key_name(key_of(request, declared_key_or_null(request)).name, NULL) ? API_ADDS_CHECKED
+                                                                                  : API_ADDS;
 }
 
 /* Sentry, Zipkin, Datadog's agent, Prometheus' Pushgateway and OpenTelemetry. Any API may have a path such as
@@ -350,6 +355,34 @@ struct bytes api_request_original(struct bytes encoded)
     return row.size == 0 ? row : frame_from(encoded, (size_t)(row.data - encoded.data) + row.size);
 }
 
+/* A key that the trial runs have found may be a credential, or a counter that a restart resets. So it is kept as a
+ * digest, together with its message. */
+static struct bytes key_for(struct text_pool *texts,
+                            const struct api_request *request,
+                            enum api_role role,
+                            const char *table,
+                            const char *row)
+{
+    const struct key named = key_of(request, declared_key_or_null(request));
+    struct api_keys *keys = request->keys_or_null;
+    const bool may_have_key = api_role_adds(role) && strcmp(request->method, MAIL_METHOD) != 0;
+    if (keys == NULL || !may_have_key || declared_key_or_null(request) != NULL) {
+        return named.value;
+    }
+    struct bytes text = bytes_of_text(row);
+    api_keys_see(
+        keys,
+        &(struct api_keyed_call){table, request->headers, bytes_of_text(request->body), text},
+        named.name);
+    const char *name = api_keys_of(keys, texts, bytes_of_text(table)).name_or_null;
+    const struct bytes found = name == NULL ? named.value : key_of(request, name).value;
+    if (named.value.size > 0 || found.size == 0) {
+        return named.value;
+    }
+    return bytes_of_text(
+        text_format(texts, "%016" PRIx64, digest_fold(digest_bytes(found), markers_next(&text))));
+}
+
 struct bytes api_request_encode(struct text_pool *texts,
                                 const struct api_request *request,
                                 const struct setup_file *setup)
@@ -358,7 +391,7 @@ struct bytes api_request_encode(struct text_pool *texts,
     const struct place place =
         place_of(texts, request, role == API_REPLACES || role == API_DELETES);
     const char *row = row_of(texts, request, place);
-    const struct bytes key = key_of(request).value;
+    const struct bytes key = key_for(texts, request, role, place.table, row);
     /* Traces show the first line, so it has no query, which may hold credentials.
      * The server of HTTP leaves the body out of the response to HEAD. */
     const char *method = strcmp(request->method, "HEAD") == 0 ? "GET" : request->method;

@@ -20,6 +20,8 @@
 #define API_ENTRY_HEADER "Sinkproof-Entry" /* the position in the file of --setup, from 1 */
 #define API_ROLE_HEADER  "Sinkproof-Role"
 
+struct api_keys;
+
 struct api_request {
     const char *method; /* "gRPC", or that of HTTP */
     const char *host;   /* with its port; empty for gRPC */
@@ -29,6 +31,7 @@ struct api_request {
     const char *body;     /* a JSON object; see body.h */
     struct bytes content; /* of HTTP: the body as it was sent, but inflated */
     const struct setup_entry *entry_or_null;
+    struct api_keys *keys_or_null; /* they see each call that adds a row */
     bool has_expired_token;
 };
 

@@ -89,12 +89,10 @@ static bool has_items(const struct call *call)
 
 static struct api_endpoint endpoint_of(struct text_pool *texts, const struct call *call)
 {
-    struct bytes query = span_member(call->row, "url_query");
     return (struct api_endpoint){.call = text_copy(texts, call->name),
                                  .table = text_copy(texts, call->table),
                                  .role = call->role,
                                  .has_key = call->key.size > 0,
-                                 .has_message_in_query = markers_next(&query) != 0,
                                  .is_tried =
                                      call->entry_or_null != NULL &&
                                      call->entry_or_null->response.effect == SETUP_EFFECT_MAY_READ,
@@ -371,6 +369,22 @@ replace(struct api_server *server, struct text_pool *texts, const struct call *c
     return respond_with(texts, call, &effect);
 }
 
+static void ask_about_key(struct api_server *server,
+                          struct text_pool *texts,
+                          const struct call *call,
+                          record_id message)
+{
+    const bool is_declared =
+        call->entry_or_null != NULL && call->entry_or_null->response.key_or_null != NULL;
+    if (!is_declared && !server->worker->resources.is_learning) {
+        struct api_endpoint endpoint = endpoint_of(texts, call);
+        endpoint.key = api_keys_of(&server->keys, texts, call->table);
+        struct report_question question = api_question_of_key(texts, &endpoint);
+        question.record = message;
+        hosted_ask(server->worker->hosted, question);
+    }
+}
+
 /* The trial runs show what each message is meant to cause. So there, two messages may share a key. */
 static struct bytes add(struct api_server *server, struct text_pool *texts, const struct call *call)
 {
@@ -387,6 +401,7 @@ static struct bytes add(struct api_server *server, struct text_pool *texts, cons
         return respond_error(texts, 400, "idempotency_error", "its key was used with another body");
     }
     if (known != NULL) {
+        ask_about_key(server, texts, call, known->message);
         return respond_with(texts, call, known);
     }
     if (!consult(server, texts, call, &effect)) {
@@ -540,6 +555,10 @@ void api_server_begin_run(struct api_server *server, const struct model_env *env
     forget_run(server);
     server->wall_shift = wall_shift;
     server->env = env;
+    const struct worker *worker = server->worker;
+    api_keys_begin_run(&server->keys,
+                       worker->resources.is_learning && !worker->terms.is_altered,
+                       env->world->choice->identity != 0);
 }
 
 void api_server_open(struct api_server *server, struct worker *worker)
@@ -550,12 +569,15 @@ void api_server_open(struct api_server *server, struct worker *worker)
                                             .handle = handle,
                                             .places_of = places_of,
                                             .see_failure = see_failure};
-    *server = (struct api_server){.pool = {.kind = &kind, .context = server, .lease = -1},
-                                  .worker = worker};
+    *server = (struct api_server){
+        .pool = {.kind = &kind, .context = server, .lease = -1},
+        .keys = {.samples = worker->terms.samples, .sample_count = &worker->terms.sample_count},
+        .worker = worker};
 }
 
 void api_server_close(struct api_server *server)
 {
     forget_run(server);
     buffer_fini(&server->endpoints);
+    api_keys_fini(&server->keys);
 }

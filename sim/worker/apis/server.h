@@ -6,13 +6,15 @@
  *   a look-up           gets the response that --setup declares
  *
  * The rules of keys are Stripe's (https://docs.stripe.com/api/idempotent_requests): a repeat gets the first
- * response, and the same key with other parameters is an error. What else the API would check, and how it
+ * response, and the same key with other parameters is an error. Unless --setup names the key, the user is asked
+ * whether the API respects it, as soon as it has stopped a repeat. What else the API would check, and how it
  * reports single items of a batch, only a program of the user's can say (responder.h). */
 #ifndef SIM_WORKER_APIS_SERVER_H
 #define SIM_WORKER_APIS_SERVER_H
 
 #include "sim/servers/mirror.h"
 #include "sim/servers/server.h"
+#include "sim/worker/apis/keys.h"
 #include "sim/worker/apis/request.h"
 
 struct worker;
@@ -23,8 +25,8 @@ struct api_endpoint {
     const char *table; /* of its rows */
     enum api_role role;
     bool has_key;
-    bool has_batches; /* whose items cannot fail singly */
-    bool has_message_in_query;
+    struct api_key key;      /* what the trial runs show of one that --setup does not name */
+    bool has_batches;        /* whose items cannot fail singly */
     bool is_tried;           /* its role is from api_meanings_find_look_ups */
     uint32_t entry_position; /* in the file of --setup, from 1; 0: it has no entry */
 };
@@ -35,6 +37,7 @@ struct api_server {
     struct server_pool pool; /* for the relay */
     struct mirror mirror;    /* of the last run */
     struct buffer endpoints; /* struct api_endpoint: those of the trial runs */
+    struct api_keys keys;
     /* private */
     struct worker *worker;
     const struct model_env *env;
