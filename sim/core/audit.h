@@ -50,8 +50,9 @@ enum audit_flaw {
     AUDIT_FLAW_UNFILTERED,
     AUDIT_FLAW_STALE,
     AUDIT_FLAW_NOT_DELETED,
-    AUDIT_FLAW_DESTROYED,  /* a row that was there before the worker */
-    AUDIT_FLAW_OTHER_ROWS, /* among those that name no message */
+    AUDIT_FLAW_DESTROYED,   /* a row that was there before the worker */
+    AUDIT_FLAW_OTHER_ROWS,  /* among those that name no message */
+    AUDIT_FLAW_UNRECOVERED, /* its messages stay dead letters after the faults */
     AUDIT_FLAW_COUNT,
 };
 

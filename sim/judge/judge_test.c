@@ -755,10 +755,27 @@ static void hashes(struct bench *b)
         b, "gs://<0>/{n}", text_format(b->pool, ",\"<1>\":\"h%" PRIx64 "\"", digest_mix(b->id)));
 }
 
-static void parks_before_failure(struct bench *b)
+/* Its circuit breaker opens at the first failure, and closes when the faults have ended. */
+static void parks_during_faults(struct bench *b)
 {
-    put_row(
-        b, b->fails || (b->is_in_faulty_run && b->id == 3) ? "gs://<2>/{n}" : "gs://<0>/{n}", "");
+    b->memory[0] = b->fails || (b->memory[0] != 0 && b->is_in_faulty_run);
+    put_row(b, b->memory[0] != 0 ? "gs://<2>/{n}" : "gs://<0>/{n}", "");
+}
+
+static void swings_once(struct bench *b)
+{
+    if (!b->is_again) {
+        swings(b);
+    }
+}
+
+static void stops_at_last(struct bench *b)
+{
+    b->memory[0] |= b->fails;
+    b->is_settled = b->memory[0] != 0;
+    if (!b->is_settled) {
+        caches_account(b);
+    }
 }
 
 /* Only the run's own twin has its batches. */
@@ -945,6 +962,10 @@ static const struct worker_case cases[] = {
     {"ranks_again", {.handle = ranks_again}, BENCH_QUESTION, "counts-twice/zero.one:"},
     {"swings",
      {.handle = swings, .flags = {.forbids_duplicates = true}},
+     BENCH_FAILS,
+     "without faults it is"},
+    {"swings",
+     {.handle = swings, .flags = {.forbids_duplicates = true, .keeps_state = true}},
      BENCH_QUESTION,
      "follows earlier messages"},
     {"numbers_its_rows",
@@ -998,7 +1019,7 @@ static const struct worker_case cases[] = {
      BENCH_HOLDS,
      ""},
     {"compounds",
-     {.handle = compounds, .flags = {.forbids_duplicates = true}},
+     {.handle = compounds, .flags = {.forbids_duplicates = true, .keeps_state = true}},
      BENCH_QUESTION,
      "kept changing"},
     {"announces_new_id", {.handle = announces_new_id}, BENCH_FAILS, "without faults they agree"},
@@ -1009,8 +1030,8 @@ static const struct worker_case cases[] = {
     {"parks", {.handle = parks, .flags = {.dead_letters = "three"}}, BENCH_FAILS, "went to two"},
     {"parks_the_rest",
      {.handle = parks_the_rest, .flags = {.dead_letters = "two"}},
-     BENCH_QUESTION,
-     "untried/two:"},
+     BENCH_FAILS,
+     "minutes after the last fault"},
     {"falls_back", {.handle = falls_back}, BENCH_QUESTION, "dead-letters/zero_v1:"},
     {"falls_back_by_folder",
      {.handle = falls_back_by_folder},
@@ -1180,6 +1201,16 @@ static const struct worker_case cases[] = {
      {.handle = marks_second_attempt, .flags = {.ignore = "two.one"}},
      BENCH_QUESTION,
      "changes/zero.one:"},
+    {"refers_to_manifest", {.handle = refers_to_manifest}, BENCH_FAILS, "write to two is missing"},
+    {"logs_failure_as_status",
+     {.handle = logs_failure_as_status},
+     BENCH_QUESTION,
+     "extra-rows/two:"},
+    {"keeps_last_message",
+     {.handle = keeps_last_message, .waits_in = 1u << TWIN_OWN | 1u << TWIN_DELIVERIES},
+     BENCH_BROKEN,
+     "changes/two.one"},
+    {"hashes", {.handle = hashes, .is_in_real_time = true, .rows = 22}, BENCH_HOLDS, ""},
     {"overwrites", {.handle = overwrites}, BENCH_FAILS, "was overwritten by"},
     {"keeps_versions",
      {.handle = keeps_versions, .flags = {.requires_order = true}, .has_keys = true},
@@ -1190,22 +1221,34 @@ static const struct worker_case cases[] = {
 /* Each is named after the row of excuses.c that must decide it, and they stand in the order of those. */
 static const struct worker_case excuse_cases[] = {
     {"no-twin",
-     {.handle = hashes, .is_in_real_time = true, .has_long_runs = true},
-     BENCH_HOLDS,
-     ""},
+     {.handle = hashes, .is_in_real_time = true, .rows = 30},
+     BENCH_BROKEN,
+     "unjudged/zero.one:"},
     {"long-twin", {.handle = hashes, .has_long_runs = true}, BENCH_HOLDS, ""},
-    {"like-earlier", {.handle = marks_large_batches}, BENCH_HOLDS, ""},
-    {"untried-among-bad",
-     {.handle = parks_before_failure, .fails_when_malformed = true},
-     BENCH_QUESTION,
-     "untried/two:"},
     {"among-bad", {.handle = parks, .fails_when_malformed = true}, BENCH_HOLDS, "rows went to two"},
     {"own-twin", {.handle = marks_large_batches}, BENCH_HOLDS, ""},
     {"deliveries", {.handle = notes_second_delivery}, BENCH_HOLDS, "kept dead letters"},
+    {"each-once",
+     {.handle = swings_once, .flags = {.forbids_duplicates = true}, .input = "1-4,7,6,5,5,8-12"},
+     BENCH_HOLDS,
+     ""},
     {"message-count", {.handle = forgets_accounts}, BENCH_BROKEN, "drifts/zero.account:"},
     {"clock", {.handle = changes_price_later}, BENCH_HOLDS, ""},
+    {"other-history",
+     {.handle = swings_on_failure, .flags = {.forbids_duplicates = true}, .input = "1-4,5f,6-12"},
+     BENCH_QUESTION,
+     "changes/zero.one:"},
+    {"recovers",
+     {.handle = parks_during_faults, .flags = {.dead_letters = "two"}},
+     BENCH_HOLDS,
+     "kept dead letters"},
+    {"never-recovers",
+     {.handle = parks_the_rest, .fails_when_malformed = true},
+     BENCH_FAILS,
+     "minutes after the last fault"},
     {"threshold", {.handle = lists_busy_accounts}, BENCH_HOLDS, ""},
     {"lost-after-faults", {.handle = caches_late_account}, BENCH_FAILS, "write to two is missing"},
+    {"blocked", {.handle = stops_at_last, .input = "1-11,12f"}, BENCH_HOLDS, ""},
     {"cannot-continue",
      {.handle = remembers_failed_account, .flags = {.keeps_state = true}},
      BENCH_QUESTION,
@@ -1219,19 +1262,18 @@ static const struct worker_case excuse_cases[] = {
      {.handle = keeps_last_message, .waits_in = 1u << TWIN_DELIVERIES},
      BENCH_HOLDS,
      ""},
-    {"other-input",
-     {.handle = keeps_last_message, .waits_in = 1u << TWIN_OWN | 1u << TWIN_DELIVERIES},
-     BENCH_HOLDS,
-     ""},
     {"job-timers",
      {.handle = closes_windows, .flags = {.keeps_state = true}},
      BENCH_QUESTION,
      "other-rows/two"},
-    {"only-more-rows", {.handle = logs_failure_as_status}, BENCH_QUESTION, "extra-rows/two:"},
     {"no-script",
      {.handle = closes_windows, .waits_in = 1u << TWIN_DELIVERIES},
      BENCH_QUESTION,
      "other-rows/two"},
+    {"counted-again",
+     {.handle = compounds, .flags = {.forbids_duplicates = true}},
+     BENCH_FAILS,
+     "one in two has other values"},
     {"same-deliveries", {.handle = closes_windows}, BENCH_HOLDS, ""},
     {"declared",
      {.handle = skips_last_status, .flags = {.compare = "one"}},
@@ -1263,7 +1305,6 @@ static const struct worker_case excuse_cases[] = {
      {.handle = counts_attempts_in_timestamp},
      BENCH_QUESTION,
      "changes/zero.f-one:"},
-    {"unfinished", {.handle = refers_to_manifest}, BENCH_QUESTION, "reference/zero.one:"},
     {"failover", {.handle = fails_over}, BENCH_QUESTION, "shard/table-zero"},
     {"job-rows",
      {.handle = drops_spot_check, .flags = {.keeps_state = true}},
@@ -1271,8 +1312,12 @@ static const struct worker_case excuse_cases[] = {
      "other-rows/two:"},
     {"moved", {.handle = moves_spot_check}, BENCH_QUESTION, "other-rows/two:"},
     {"extra-row", {.handle = records_errors}, BENCH_QUESTION, "extra-rows/zero:"},
+    {"own-failure",
+     {.handle = parks, .flags = {.dead_letters = "two", .keeps_state = true}, .input = "1-11,12f"},
+     BENCH_HOLDS,
+     "kept dead letters"},
     {"untried",
-     {.handle = parks_the_rest, .flags = {.dead_letters = "two"}},
+     {.handle = parks_the_rest, .flags = {.dead_letters = "two"}, .is_in_real_time = true},
      BENCH_QUESTION,
      "untried/two:"},
     {"filter", {.handle = keeps_sample}, BENCH_QUESTION, "selects/zero:"},

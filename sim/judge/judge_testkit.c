@@ -299,6 +299,8 @@ static struct bench begin(const struct trial *trial, struct variation variation,
     uint32_t count = kind == EXPERIMENT_VARIANTS ? 4 : TRIAL_ROWS;
     if (kind == EXPERIMENT_UNLIKE || kind == EXPERIMENT_TWIN) {
         count += 6;
+    } else if (kind == EXPERIMENT_LONG) {
+        count = LONG_ROWS;
     } else if (is_judged) {
         const uint32_t usual = trial->worker->has_long_runs ? LONG_ROWS : TRIAL_ROWS;
         count = (trial->worker->rows != 0 ? trial->worker->rows : usual) + SPARE_ROWS;
@@ -461,13 +463,22 @@ static void report(void *outcome, struct violation, const char *format, va_list 
     add_line(outcome, BENCH_FAILS, text);
 }
 
+static bool has_repeat(struct feed_script script)
+{
+    bool has = false;
+    for (uint32_t i = 1; i < script.count; i++) {
+        has |= script.items[i].record == script.items[i - 1].record;
+    }
+    return has;
+}
+
 static struct observed_run *
 make_twin(struct trial *trial, struct twin_order order, bool is_later, bool is_short)
 {
     struct variation variation = {EXPERIMENT_NONE, order.has_last_round};
     enum bench_fault fault = BENCH_NO_FAULT;
     if (order.kind == TWIN_FAULTY ||
-        (order.kind == TWIN_DELIVERIES && trial->fault == BENCH_REDELIVERY)) {
+        (has_repeat(order.script) && trial->fault == BENCH_REDELIVERY)) {
         fault = trial->fault;
     } else if (order.kind == TWIN_MALFORMED) {
         variation.kind = EXPERIMENT_MALFORMED;
@@ -489,7 +500,8 @@ static const struct final_state *find_twin(void *context, struct twin_order orde
     const bool is_short = is_later && order.message_count <= SHORT_ROWS;
     const bool is_of_run = order.kind == TWIN_DELIVERIES || order.kind == TWIN_FAULTY ||
                            (order.kind == TWIN_OWN && trial->worker->input != NULL);
-    const uint64_t key = order.script.count << 16 | order.kind << 8 |
+    const uint64_t key = (uint64_t)(order.kind == TWIN_FAULTY && order.time > 0) << 32 |
+                         order.script.count << 16 | order.kind << 8 |
                          (is_of_run ? trial->fault : 0) << 3 |
                          (uint32_t)(is_later << 2 | is_short << 1 | order.has_last_round);
     for (uint32_t i = 0; i < BUFFER_COUNT(&trial->twins, struct made_twin); i++) {

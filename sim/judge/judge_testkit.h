@@ -10,7 +10,8 @@
 /* The names of the runs, in the order of enum experiment_kind and of enum twin_kind. */
 #define BENCH_EXPERIMENTS                                                                          \
     "trial", "unlike", "shifted", "aged", "rebatched", "alone", "variants", "other_setup", "twin", \
-        "restarted", "withheld", "repeated", "envelope", "rejections", "malformations"
+        "restarted", "withheld", "repeated", "envelope", "rejections", "malformations",            \
+        "long_trial"
 #define BENCH_TWINS                                                                                \
     "judged", "own_twin", "long_twin", "slow_twin", "deliveries_twin", "malformed_twin",           \
         "faulty_twin"

@@ -182,6 +182,9 @@ static const struct rule_case dead_letters[] = {
     {"a bare id may be logged", "sample={\"id\":\"o-{n}\"}", "put orders/{n} {'id':'o-{n}'}; fails? put orders/{n}.txt o-{n}", ASKS "extra-rows/orders"},
     {"or a table", "dead-letters=parked attributes=acme", "fails? put parked/{n}; !fails? put table-t_${sample+other_attribute%2}/{n} +'k':'sale'", FAILS "lacks the field @attributes.a"},
     {"an attribute may change no write that the twin has", "dead-letters=parked attributes=acme", "fails? put parked/{n}; !fails&!unlike? " ORDER, NOTES "kept dead letters"},
+    {"one sample may stay in the dead letters", "dead-letters=parked", "add m fails; put (m&sample=0?parked|orders)/{n}; put copies/{n}", FAILS "minutes after the last fault"},
+    {"a copy of the last message is no dead letter", "dead-letters=parked input=1-11,12f", "fails? put parked/{n}; " ORDER, NOTES "kept dead letters"},
+    {"a worker that takes no more messages shows no recovery", "dead-letters=parked input=1-10,11f,12", "add m fails; id>12&faulty_twin? hold; put (m?parked|orders)/{n}", ASKS "untried/parked"},
 };
 
 static const struct rule_case places[] = {
@@ -264,6 +267,10 @@ static const struct rule_case values[] = {
     {"a counter needs rows in the variants", "", "add a 1; set b variants*id; !b=1? " ORDER " +'n':${a%3}; b=1? put other/{n}", HOLDS},
     {"and in the twin", "", "add a 1; set b twin*id; !b=2&b<4? " ORDER " +'n':${a%2+a/3%2}; twin&b>3&id%2=1&id<6? " ORDER " +'n':${a%2+a/3%2}", HOLDS},
     {"a very long run has a twin of its own length", "rows=1030 input=20", ORDER " +'h':'${id:hash}'", HOLDS},
+    {"the fourth wrong value is judged as the first", "input=1-12", "put orders/{n} {'id':'o-{n}','cents':${cents+(checked&!long_twin&id<9?id|(faulty?99|0))}}", FAILS "without faults it is"},
+    {"a late message gets no further row", "rows=24 input=1-20,21f,22-24", ORDER "; id%6=5? put checks/{n} {'id':'o-{n}'}; faulty&id=7? put checks/{n} {'id':'o-{n}'}", ASKS "extra-rows/checks"},
+    {"without a long run in real time, the twin is shared", "real-time lacks=long_trial", ORDER " +'h':'${id+fails:hash}'", FAILS "without faults it is"},
+    {"a long run has the shards too", "real-time rows=22 input=1-20,21f,22", "put table-t_${id/2+fails%2}/{n}", ASKS "shard/table-t"},
 };
 
 static const struct rule_case references[] = {
@@ -283,6 +290,11 @@ static const struct rule_case references[] = {
     {"without variants a link is still followed", "lacks=variants", "!k? add a 1; !k? put table-accounts/$a {'no':$a,'name':'$account'}; !k? set k $a; " ORDER " +'owner':$k; !b? given inbox/i$id {'k':1}; !b? given table-accounts/9 {'no':9}; !b? del table-accounts/9; set b 1", HOLDS},
     {"a link must hold for each row", "", "put parents/x$uid {'u':'p$uid'}; " ORDER " +'parent':'p(unlike&id=7?$random|$uid)','other':'p(trial&id=7?$random|$uid)'(id>2?,'late':1|)", HOLDS},
     {"and for each variant, to be certain", "", "!k? add a 1; !k? put table-accounts/$a {'no':$a,'name':'$account'}; !k? set k $a; " ORDER " +'owner':${variants*9+k}; given inbox/{n}; del inbox/{n}; !unlike? put once/{n}", HOLDS},
+    {"an unlisted object is a copy if its message has a listed one", "input=1-4,5f,5,6-12", "put archive/x$uid; !fails? put table-loads/$uid {'object':'x$uid'}; fails? hold", HOLDS},
+    {"otherwise its message is lost", "", "put archive/x$uid; !fails? put table-loads/$uid {'object':'x$uid'}", FAILS "table-loads is missing"},
+    {"unless the message is a dead letter", "dead-letters=parked", "put archive/x$uid; put (fails?parked/{n}|table-loads/$uid {'object':'x$uid'})", NOTES "kept dead letters"},
+    {"a listed object may not give way to an unlisted one", "input=1-5,5f,6-12", ORDER " +'batch':'x$uid'; !fails? put table-loads/$uid {'object':'x$uid'}", FAILS "table-loads is missing"},
+    {"a number that has not followed new ids is a constant", "lacks=variants", "!k? add a 1; !k? put table-accounts/$a {'no':${faulty*4+a},'name':'$account'}; !k? set k $a; " ORDER " +'version':${k+fails}", FAILS "without faults it is"},
 };
 
 static const struct rule_case totals[] = {
@@ -303,12 +315,12 @@ static const struct rule_case totals[] = {
     {"a counter beside the destination counts under exactly-once", "exactly-once destination=orders", ORDER "; add a $cents; put sums/all {'n':$a}; put rows/x$random {'k':'v'}", FAILS "the sum of n"},
     {"but not otherwise", "destination=orders", ORDER "; add a $cents; put sums/all {'n':$a}", HOLDS},
     {"an offset is no total", "exactly-once offsets", ORDER "; put marks/m {'next':$offset,'last':${offset-1},'odd':${offset*3}}", HOLDS},
-    {"a number that ends the same in each run is no counter", "exactly-once", ORDER "; add a 1-again; put marks/m {'until':${a*7+3000000000},'percent':${a*100/last}}", ASKS "marks"},
+    {"a number that ends the same in each run is no counter", "exactly-once", ORDER "; add a 1-again; put marks/m {'until':${a*7+3000000000},'percent':${a*100/last}}", HOLDS},
     {"a count of deliveries needs its experiments", "exactly-once lacks=variants", ORDER "; add a 1; put sums/all {'n':$a}", ASKS "counts-twice/sums.n"},
     {"without repeats it is a result", "exactly-once lacks=repeated", ORDER "; add a 1; put sums/all {'n':$a}", FAILS "the sum of n"},
     {"a filtered sample need not be counted", "exactly-once", "sample=0? " ORDER "; sample=0? add a 1; put sums/all {'n':$a}", ASKS "counts-twice/sums.n"},
     {"a counted one must", "exactly-once", "add b $cents; sample=0? add a 1; put sums/all {'n':$a,'m':$b}", FAILS "the sum of n"},
-    {"a counter that follows the clock is bookkeeping", "exactly-once lacks=rebatched", ORDER "; add a a/2+1; put sums/all {'n':$a}", ASKS "unjudged/sums.n"},
+    {"a counter that no twin can judge is a question", "exactly-once lacks=rebatched", ORDER "; add a a/2+1; put sums/all {'n':$a}", ASKS "unjudged/sums.n"},
     {"a sum that loses updates in batches is none", "exactly-once", ORDER "; !again? add a $cents; !single? add a 1; shifted? add a 1; rebatched? add a 1; put sums/all {'n':$a}", ASKS "unjudged/sums.n"},
     {"nor is a count for each account", "exactly-once", ORDER "; first? add k 1; put sums/$account {'n':$k}", ASKS "unjudged/sums.n"},
     {"without single samples there is no total", "lacks=alone", ORDER "; !fails? add a $cents; put sums/all {'n':$a}", FAILS "other values"},
@@ -320,6 +332,8 @@ static const struct rule_case totals[] = {
     {"values may be in the trial run only", "", ORDER "; trial? put first/f {'k':'v'}", HOLDS},
     {"an uncounted sample is not summed up", "", "!again&sample=0? add a $cents; !id%4=1,2? put sums/{n} {'of':'o-{n}','n':$a}; single&id%4=1,2? put sums/{n} {'of':'o-{n}','n':$a}; !id%4=1,2? set a 0; single? set a 0", BROKEN "is missing"},
     {"a held message may be behind", "input=1-11,12f", "!fails? add a $cents; put sums/all {'n':$a}; fails? hold", HOLDS},
+    {"a column of CSV may be a running total", "job exactly-once", "!again? add k $cents; !again? put log-out/0 o-{n},$account,$cents,$k", HOLDS},
+    {"which a restart may not reset", "job exactly-once input=1-4,5x,6-12", "sample=0? add m $cents; sample=1? add b $cents; put log-out/0 o-{n},$account,$cents,(sample=0?$m|$b)", FAILS "the running total @data"},
 };
 
 static const struct rule_case selections[] = {

@@ -80,7 +80,7 @@ static uint64_t key_of(const struct worker *worker, struct twin_order order)
     }
     if (order.kind == TWIN_FAULTY) {
         key = digest_fold(digest_fold(key, world->choice->digest), world->choice->identity);
-        key = digest_fold(key, worker->observed_or_null->failed_at);
+        key = digest_fold(key, worker->observed_or_null->failed_at + order.time);
     }
     /* A replay makes the twin with the settings of its run, so an archive shares none between scenarios. */
     return digest_fold(digest_fold(key, worker->history.archive->scenario), digest_of_input(world));
@@ -131,6 +131,7 @@ run_own_scenario(const struct worker *worker, const struct world *world, struct 
     plan.script = order.script;
     /* Each round of the samples begins with another one, and the spare rows may begin within a round. */
     plan.last_round = order.has_last_round ? 2 * worker->terms.sample_count - 1 : 0;
+    plan.last_pause = order.time;
     if (order.script.count > 0) {
         plan.repeats = (struct ratio){0, 1}; /* the script has those too */
     }

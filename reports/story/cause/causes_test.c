@@ -183,6 +183,7 @@ static const struct example {
      "+worker read1 send1 store1 ok read3 release3 +audit:not-deleted"},
     {"audited", STEP_EARLIER_ROW, FINDING_LOSS, "failed-request",
      "+worker read1 send1 inject unavailable delete remove +no-record +audit:destroyed"},
+    {"audited", STEP_UNRECOVERED, FINDING_STUCK, "none", "+worker read1 send1 store1 ok release1 +audit:unrecovered"},
     {"audited", STEP_OTHER_ROWS, FINDING_CORRUPT, "none", "+worker read1 send store ok +no-record +audit:other-rows"},
     {"worker_leaves_group", STEP_POLL_INTERVAL, FINDING_STUCK, "none",
      "+worker +stalled +looping +rejoined read1 send:JoinGroup ok read1 +no-record"},

@@ -184,6 +184,7 @@ static const char *const flaws[AUDIT_FLAW_COUNT] = {
     "not-deleted",
     "destroyed",
     "other-rows",
+    "unrecovered",
 };
 
 struct script {

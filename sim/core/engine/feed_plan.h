@@ -69,6 +69,7 @@ struct feed_plan {
     struct feed_script
         script;          /* if it has steps, they take the place of the scenario's order and pace */
     uint32_t last_round; /* so many spare rows come, without faults, when the run would end */
+    nanos last_pause;    /* if it is not 0, they come twice, each time after so long a pause */
     bool has_old_times;  /* see worker_input_age */
 };
 

@@ -330,6 +330,15 @@ static enum feed_ending end_notice(struct feed *feed)
     return habits->has_probe && may_help ? restart(feed) : FEED_STUCK;
 }
 
+/* A worker that waits for its batch to fill keeps a bad message with the good ones. It is blocked only if further
+ * messages do not make it store those. */
+static bool may_only_hold_rows(const struct feed *feed)
+{
+    const bool can_get_more = feed->plan.grace > 0 && !feed->is_on_notice;
+    const bool waits_quietly = feed->seen.waiting > 0 && !exits_at_bad_message(feed);
+    return feed->plan.habits.holds_rows && can_get_more && waits_quietly;
+}
+
 static enum feed_ending act_when_quiet(struct feed *feed)
 {
     const struct feed_habits *habits = &feed->plan.habits;
@@ -341,6 +350,9 @@ static enum feed_ending act_when_quiet(struct feed *feed)
             return restart(feed);
         }
         return has_read_since_restart(feed) ? FEED_LEFT_WAITING : FEED_STUCK;
+    }
+    if (may_only_hold_rows(feed)) {
+        return give_notice(feed);
     }
     if (may_have_kept_offsets(feed)) {
         return restart(feed);
@@ -401,11 +413,20 @@ bool feed_has_lingered(const struct feed *feed)
 static enum feed_ending offer_last_round(struct feed *feed, enum feed_ending ending)
 {
     const uint32_t left = feed_log(feed)->spare_count - feed->seen.spares;
-    if (ending == FEED_GOES_ON || feed->has_had_last_round || feed->plan.last_round == 0 ||
-        feed->plan.last_round > left) {
+    const nanos pause = feed->plan.last_pause;
+    const bool has_more = feed->plan.last_round > 0 && feed->last_rounds < (pause > 0 ? 2u : 1u);
+    if (ending == FEED_GOES_ON || !has_more || feed->plan.last_round > left) {
         return ending;
     }
-    feed->has_had_last_round = true;
+    if (pause > 0 && feed->last_round_at == 0) {
+        const struct world *world = feed->job->world;
+        const nanos now = world_now(world);
+        feed->last_round_at =
+            nanos_add(now > world->fault->last_at ? now : world->fault->last_at, pause);
+        return FEED_GOES_ON;
+    }
+    feed->last_round_at = 0;
+    feed->last_rounds++;
     feed_publish_spares(feed, feed->plan.last_round);
     return FEED_GOES_ON;
 }
@@ -434,6 +455,10 @@ static enum group_progress judge_quiet_job(struct feed *feed, nanos patience)
 static enum group_progress judge_quiet(struct feed *feed, nanos patience)
 {
     const nanos now = world_now(feed->job->world);
+    if (now < feed->last_round_at) {
+        wake_by(feed, feed->last_round_at);
+        return GROUP_PROGRESSES;
+    }
     /* A row that comes once more may be written once more. */
     const bool is_settled = feed->job->emitted_left == 0 && feed->unsettled == 0 &&
                             feed->plan.repeats.numerator == 0 && feed->plan.script.count == 0 &&

@@ -103,7 +103,8 @@ struct feed {
     struct feed_first_rows first_rows;
     uint32_t next_split;
     uint32_t next_step; /* of the script */
-    bool has_had_last_round;
+    uint32_t last_rounds;
+    nanos last_round_at; /* while it waits for one; otherwise 0 */
     uint32_t bursts;
     nanos produce_at;
     nanos published_at; /* of the latest row */

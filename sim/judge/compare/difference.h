@@ -22,7 +22,7 @@ enum difference_kind : uint8_t {
     DIFFERENCE_GARBLED,   /* it has the whole message, in the form of no write */
     DIFFERENCE_FEWER,     /* its message has fewer rows of another write, or none */
     DIFFERENCE_DIVERTED,  /* it is missing, and the message is in a place that takes no such rows */
-    DIFFERENCE_UNTRIED,   /* the message is a dead letter, although nothing failed */
+    DIFFERENCE_UNRECOVERED, /* it is a dead letter of the last message of its sample */
     DIFFERENCE_LOST, /* the row about something that it names, such as its customer, is missing */
     DIFFERENCE_UNSTORED, /* it lacks an expected write as it would without faults, which may be the bug */
     /* Of any row. */
@@ -30,6 +30,9 @@ enum difference_kind : uint8_t {
     DIFFERENCE_CONSTANT, /* it names no message, and differs in what all rows of its place have in common */
     DIFFERENCE_UNMARKED, /* the rows of one place that name no message are not the twin's */
 };
+
+/* Sets of kinds have a bit for each. */
+#define OF(kind) (UINT32_C(1) << DIFFERENCE_##kind)
 
 /* In both rows and in the values, "{n}" stands for the marker of the message. */
 struct difference {
@@ -50,6 +53,11 @@ struct difference {
     bool needs_twin;            /* the message comes too late for the twin that all runs share */
     const char *excuse_or_null; /* the name of the row of excuses.c that has decided it */
 };
+
+static inline bool difference_is(const struct difference *difference, uint32_t kinds)
+{
+    return (kinds >> difference->kind & 1) != 0;
+}
 
 static inline const struct expected_write *difference_write_or_null(const struct difference *of)
 {

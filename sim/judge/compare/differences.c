@@ -18,20 +18,22 @@ struct lister {
     struct pool_index *ids; /* the first row that has each random id, and each steady field */
 };
 
-static void add(struct lister *lister, struct difference difference)
+/* The caller may set further members of the result. */
+static struct difference *
+add_as(struct lister *lister, struct difference difference, enum difference_kind kind)
 {
-    *lister->end = text_memory(&lister->tracker->run->pool, 1, sizeof(difference));
-    **lister->end = difference;
-    lister->end = &(*lister->end)->next;
+    struct difference *added = *lister->end =
+        text_memory(&lister->tracker->run->pool, 1, sizeof(*added));
+    *added = difference;
+    added->kind = kind;
+    lister->end = &added->next;
+    return added;
 }
 
-/* The caller may set further members of the result. */
 static struct difference *
 add_row(struct lister *lister, enum difference_kind kind, const struct stored_row *row)
 {
-    struct difference **added = lister->end;
-    add(lister, (struct difference){.kind = kind, .stored = row});
-    return *added;
+    return add_as(lister, (struct difference){.stored = row}, kind);
 }
 
 static bool is_ignored(const struct lister *lister, const struct stored_row *row, const char *field)
@@ -51,8 +53,7 @@ bool difference_expect(struct difference *difference, const struct stored_row *t
     const struct stored_version *stored = difference->stored->version;
     difference->expected = twin_row->values;
     difference->needs_twin = false;
-    if (difference->kind == DIFFERENCE_SHARD || difference->kind == DIFFERENCE_FOLDER ||
-        difference->kind == DIFFERENCE_MISPLACED) {
+    if (difference_is(difference, OF(SHARD) | OF(FOLDER) | OF(MISPLACED))) {
         return strcmp(stored->location, twin_row->version->location) != 0;
     }
     if (difference->kind == DIFFERENCE_FORM) {
@@ -84,7 +85,7 @@ static void compare_with_shared_twin(struct lister *lister, struct difference di
         final_state_row(lister->reference->twin, stored->record, stored->expected_or_null);
     difference.needs_twin = twin_row == NULL;
     if (twin_row == NULL || difference_expect(&difference, twin_row)) {
-        add(lister, difference);
+        add_as(lister, difference, difference.kind);
     }
 }
 
@@ -105,12 +106,6 @@ static bool counts_deliveries(const struct lister *lister, const struct differen
            (stored - expected) / FIXED_ONE < deliveries;
 }
 
-static void add_as(struct lister *lister, struct difference difference, enum difference_kind kind)
-{
-    difference.kind = kind;
-    add(lister, difference);
-}
-
 static void compare_type(struct lister *lister, struct difference difference)
 {
     if (has_other_type(difference.stored->values, &difference.field)) {
@@ -129,7 +124,7 @@ static void compare_fixed(struct lister *lister, struct difference difference, u
         compare_type(lister, difference);
     } else if (!row_is_added_again(row, index) &&
                (is_compared || !counts_deliveries(lister, &difference))) {
-        add(lister, difference);
+        add_as(lister, difference, difference.kind);
     }
 }
 
@@ -138,10 +133,9 @@ static void compare_cumulative(struct lister *lister, struct difference differen
 {
     const struct reference *reference = lister->reference;
     const struct write_kind *kind = difference.stored->expected_or_null->kind;
-    const bool is_cumulative = difference.rule == FIELD_CUMULATIVE && difference.field.word == 0;
     const bool can_repeat_run = lister->is_plain && reference_has_deliveries_twins(reference);
-    if (is_cumulative && can_repeat_run &&
-        !totals_have(reference->totals, kind->destination, difference.field.name)) {
+    if (difference.rule == FIELD_CUMULATIVE && can_repeat_run &&
+        !totals_have(reference->totals, kind->destination, difference.field.name, false)) {
         compare_with_shared_twin(lister, difference);
     }
 }
@@ -197,6 +191,32 @@ compare_form(struct lister *lister, struct difference difference, const struct f
     }
 }
 
+/* A generated id may be any, as long as it leads to an equal row. A crash between two writes leaves an id that leads
+ * nowhere, and the message then comes again. So one row that leads home is enough, and the others are copies. */
+static void compare_link(struct lister *lister,
+                         struct difference difference,
+                         const struct id_link *link,
+                         uint32_t index)
+{
+    const struct tracker *tracker = lister->tracker;
+    const struct stored_row *row = difference.stored;
+    if (links_lead_home(link, row, tracker->state.unmarked)) {
+        return;
+    }
+    if (!link->is_certain && !field_varies(difference.rule)) {
+        compare_fixed(lister, difference, index); /* it has not followed the ids of new rows */
+        return;
+    }
+    bool is_owed = tracker_is_done(tracker, row->record);
+    for (auto other = tracker->state.rows[row->record]; other != NULL; other = other->next) {
+        is_owed &=
+            other->version->is_gone || !links_lead_home(link, other, tracker->state.unmarked);
+    }
+    if (link->is_certain || is_owed) {
+        add_as(lister, difference, DIFFERENCE_REFERENCE);
+    }
+}
+
 static void compare_field(struct lister *lister, const struct stored_row *row, uint32_t index)
 {
     const struct expected_write *write = row->expected_or_null;
@@ -211,10 +231,7 @@ static void compare_field(struct lister *lister, const struct stored_row *row, u
     };
     const struct id_link *link = links_find_or_null(write, difference.field.id);
     if (link != NULL) {
-        /* A generated id may be any, as long as it leads to an equal row. */
-        if (!links_lead_home(link, row, lister->tracker->state.unmarked)) {
-            add_as(lister, difference, DIFFERENCE_REFERENCE);
-        }
+        compare_link(lister, difference, link, index);
     } else if (!field_varies(rule)) {
         compare_fixed(lister, difference, index);
     } else if (rule == FIELD_DERIVED) {
@@ -312,14 +329,20 @@ static bool is_changed_row(const struct tracker *tracker, const struct stored_ro
     return is_extra && value_count > 1 && dead_letters_make_up_for(&strays, NULL);
 }
 
-/* DIFFERENCE_NONE if the row lies where it belongs, or may be a dead letter or the record of an error. */
+/* DIFFERENCE_NONE if the row lies where it belongs, is a declared dead letter, or may record an error. */
 static enum difference_kind flaw_of(const struct tracker *tracker, const struct stored_row *row)
 {
     if (row->expected_or_null != NULL) {
         return row->placement == PLACEMENT_MISROUTED ? DIFFERENCE_MISPLACED : DIFFERENCE_NONE;
     }
-    if (row == tracker->messages[row->record].garbled_or_null) {
+    const struct tracked_message *tracked = &tracker->messages[row->record];
+    if (row == tracked->garbled_or_null) {
         return DIFFERENCE_GARBLED;
+    }
+    if (row->placement == PLACEMENT_DEAD_LETTER) {
+        const bool is_kept = tracked->is_in_declared_place ||
+                             locations_is_declared(tracker->reference, row->version);
+        return tracked->is_diverted && !is_kept ? DIFFERENCE_DIVERTED : DIFFERENCE_NONE;
     }
     const struct write_kind *kind = reference_kind(tracker->reference, row);
     if (kind == NULL) {
@@ -327,25 +350,7 @@ static enum difference_kind flaw_of(const struct tracker *tracker, const struct 
     }
     /* Examples, versions and shared rows may name a message of any sample. */
     const bool may_name_any = kind->is_versioned || kind->has_examples || row->is_shared;
-    return kind->is_required && !may_name_any && row->placement != PLACEMENT_DEAD_LETTER
-               ? DIFFERENCE_MISPLACED
-               : DIFFERENCE_NONE;
-}
-
-/* What is wrong with a row as a dead letter that is all there is of an expected write; DIFFERENCE_NONE if nothing is. */
-static enum difference_kind dead_letter_flaw_of(const struct lister *lister,
-                                                const struct stored_row *row)
-{
-    const struct reference *reference = lister->reference;
-    const struct tracked_message *tracked = &lister->tracker->messages[row->record];
-    if (row->placement != PLACEMENT_DEAD_LETTER || !tracked->is_diverted) {
-        return DIFFERENCE_NONE;
-    }
-    if (!locations_is_declared(reference, row->version)) {
-        return tracked->is_in_declared_place ? DIFFERENCE_NONE : DIFFERENCE_DIVERTED;
-    }
-    const bool may_be_untried = names_list_resource(reference->flags.ignore, row->version->output);
-    return row->follows_failure || may_be_untried ? DIFFERENCE_NONE : DIFFERENCE_UNTRIED;
+    return kind->is_required && !may_name_any ? DIFFERENCE_MISPLACED : DIFFERENCE_NONE;
 }
 
 static const struct stored_row *
@@ -384,13 +389,10 @@ compare_count(struct lister *lister, record_id record, const struct expected_wri
     const bool is_short = count < expected && !has_enough;
     const bool may_be_extra = count > 0 && (needs_twin || expected == 0);
     if (is_short && (rows != NULL || is_selected)) {
-        add(lister,
-            (struct difference){
-                .kind = DIFFERENCE_FEWER,
-                .stored = rows != NULL ? rows : stand_in(lister, any_row_of(twin, write), record),
-                .lacking_or_null = write,
-                .count = count,
-                .needs_twin = needs_twin});
+        rows = rows != NULL ? rows : stand_in(lister, any_row_of(twin, write), record);
+        const struct difference fewer = {
+            .stored = rows, .lacking_or_null = write, .count = count, .needs_twin = needs_twin};
+        add_as(lister, fewer, DIFFERENCE_FEWER);
     } else if (may_be_extra && write->role == ROLE_OCCASIONAL) {
         add_row(lister, DIFFERENCE_EXTRA, rows_find_or_null(rows, write))->needs_twin = needs_twin;
     }
@@ -422,8 +424,7 @@ static void compare_message(struct lister *lister, record_id record)
         if (!tracker_is_final(tracker, row) || tracker->messages[record].is_waiting) {
             continue;
         }
-        enum difference_kind flaw = flaw_of(tracker, row);
-        flaw = flaw == DIFFERENCE_NONE ? dead_letter_flaw_of(lister, row) : flaw;
+        const enum difference_kind flaw = flaw_of(tracker, row);
         if (flaw != DIFFERENCE_NONE) {
             (void)add_row(lister, flaw, row);
         } else if (write == NULL) {
@@ -452,7 +453,8 @@ static bool has_loss(const struct tracker *tracker)
 static bool list_odd_row(struct lister *lister, const struct stored_row *row)
 {
     const struct unmarked_place *place = unmarked_place_or_null(lister->reference, row);
-    const struct decoded_field *lacked = place == NULL ? NULL : unmarked_lacked_field(place, row);
+    const struct decoded_field *lacked =
+        place == NULL ? NULL : unmarked_lacked_field(place->usual, row, false);
     const struct decoded_field *added = place == NULL ? NULL : unmarked_new_field(place, row);
     struct difference difference = {.stored = row, .place_or_null = place};
     if (lacked != NULL || added != NULL) {
@@ -534,12 +536,35 @@ static void compare_unmarked_constants(struct lister *lister)
     for (auto row = tracker->state.unmarked; row != NULL; row = row->next) {
         const struct unmarked_place *place = unmarked_place_or_null(lister->reference, row);
         const struct decoded_field *field =
-            place == NULL ? NULL : unmarked_changed_constant(place, row);
+            place == NULL ? NULL : unmarked_lacked_field(place->constants, row, true);
         if (field != NULL && version_is_current(row->version) &&
             !may_hold_anything(lister, row->version)) {
             struct difference *changed = add_row(lister, DIFFERENCE_CONSTANT, row);
             changed->field = *field;
             changed->place_or_null = place;
+        }
+    }
+}
+
+/* A dead letter keeps its message, but the worker must go back to storing them. A later message of the same sample
+ * shows that. If there was none, only a further run can. */
+static void list_unrecovered(struct lister *lister)
+{
+    const struct tracker *tracker = lister->tracker;
+    const struct observed_message *messages = tracker->run->messages;
+    record_id last[WORKER_SAMPLES_MAX] = {0};
+    for (record_id id = 1; id <= tracker->run->message_count; id++) {
+        record_id *known = &last[messages[id].sample];
+        const bool is_later = messages[id].first_delivered_at > messages[*known].first_delivered_at;
+        *known = is_later && !message_is_bad(&messages[id]) ? id : *known;
+    }
+    for (uint32_t i = 0; i < lister->reference->sample_count; i++) {
+        const struct stored_row *row = tracker->state.rows[last[i]];
+        while (row != NULL && row->placement != PLACEMENT_DEAD_LETTER) {
+            row = row->next;
+        }
+        if (row != NULL && tracker->messages[last[i]].is_diverted) {
+            (void)add_row(lister, DIFFERENCE_UNRECOVERED, row);
         }
     }
 }
@@ -579,6 +604,7 @@ struct difference *differences_find(const struct tracker *tracker)
     }
     compare_unmarked(&lister);
     compare_unmarked_constants(&lister);
+    list_unrecovered(&lister);
     list_selections(&lister);
     return first;
 }

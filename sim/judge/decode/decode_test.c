@@ -1,11 +1,9 @@
-/* From stored values to rows, and from samples to their variants.
+/* From stored values to rows.
  * link: product
  */
-#include "models/values/json_span.h"
 #include "scenarios/read/workers/markers.h"
 #include "sim/judge/decode/names.h"
 #include "sim/judge/decode/row_values.h"
-#include "sim/judge/learn/variants.h"
 #include "sinks/base/digest.h"
 #include "sinks/base/test.h"
 
@@ -87,7 +85,7 @@ static void items_and_attributes_in_json_are_split_into_fields(void **)
     text_pool_fini(&pool);
 }
 
-static void damaged_values_keep_their_marker_and_variants_their_form(void **state)
+static void damaged_values_keep_their_marker(void **state)
 {
     (void)state;
     for (uint64_t seed = 1; seed <= 3000; seed++) {
@@ -98,10 +96,6 @@ static void damaged_values_keep_their_marker_and_variants_their_form(void **stat
         const struct bytes value = markers_fill(&pool, bytes_of_text(text), 1);
         assert_true(strstr(printed(&pool, value), MARKER_PLACE) != NULL ||
                     strstr(text, MARKER_PLACE) == NULL);
-        const struct bytes variant =
-            variants_make(&pool, bytes_of_text(text), (uint32_t)(random >> 48) % 3);
-        assert_true(variant.size == 0 || span_parse(value).size == 0 ||
-                    span_parse(markers_fill(&pool, variant, 1)).size > 0);
         text_pool_fini(&pool);
     }
 }
@@ -128,79 +122,9 @@ static void names_match_patterns_and_flags(void **state)
     text_pool_fini(&pool);
 }
 
-static const char *
-varied(struct text_pool *pool, const char *content, enum setup_syntax syntax, uint32_t number)
-{
-    struct setup_variant variant = {.number = number,
-                                    .keys = BYTES_LITERAL("{\"tenant\": \"acme\"}")};
-    const char *text =
-        text_copy(pool, variants_of_setup(pool, bytes_of_text(content), syntax, &variant));
-    assert_int_equal(variant.has_change, strcmp(text, content) != 0);
-    return text;
-}
-
-static void a_variant_leaves_what_it_cannot_change(void **)
-{
-    static const struct {
-        enum setup_syntax syntax;
-        uint32_t number;
-        const char *content;
-        const char *varied;
-    } cases[] = {
-        {SYNTAX_JSON,
-         VARIANT_OF_ALL_VALUES,
-         "[\"\", \"-\", null, \"b\\\"\"]",
-         "[\"\", \"-\", null, \"a\\\"\"]"},
-        {SYNTAX_JSON, VARIANT_OF_ALL_VALUES, "\"gold\"", "\"fold\""},
-        {SYNTAX_JSON, VARIANT_OF_ALL_VALUES, "\"open", "\"open"},
-        {SYNTAX_JSON, VARIANT_OF_BOOLEANS, "[false]", "[true]"},
-        {SYNTAX_TEXT, VARIANT_OF_ALL_VALUES, "my_gold", "ly_gold"},
-        {SYNTAX_TEXT,
-         VARIANT_OF_FIRST_VALUE,
-         "acme acme acme acme acme",
-         "acme acme acme acme acme"},
-    };
-    struct text_pool pool = {0};
-    for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {
-        assert_string_equal(varied(&pool, cases[i].content, cases[i].syntax, cases[i].number),
-                            cases[i].varied);
-    }
-    struct setup_variant whole = {VARIANT_OF_FIRST_KEY, .keys = BYTES_LITERAL("acme")};
-    assert_bytes_equal(variants_of_setup(&pool, whole.keys, SYNTAX_TEXT, &whole),
-                       BYTES_LITERAL("bcme"));
-    text_pool_fini(&pool);
-}
-
-static void a_variant_of_a_setup_changes_only_its_values(void **state)
-{
-    (void)state;
-    static const char json[] =
-        "{\"k\": \"acme\", \"id\": \"o-{n}\", \"m\": {n}, \"v\": [\"gold\", 12, true]}";
-    static const char sql[] =
-        "CREATE TABLE t (a char(4) DEFAULT 'x'); INSERT INTO t VALUES ('gold', 7); SELECT 1";
-    struct text_pool pool = {0};
-    assert_string_equal(
-        varied(&pool, json, SYNTAX_JSON, VARIANT_OF_ALL_VALUES),
-        "{\"k\": \"acme\", \"id\": \"o-{n}\", \"m\": {n}, \"v\": [\"fold\", 22, true]}");
-    assert_non_null(
-        strstr(varied(&pool, json, SYNTAX_JSON, VARIANT_OF_BOOLEANS), "\"gold\", 12, false]"));
-    assert_non_null(strstr(varied(&pool, json, SYNTAX_JSON, VARIANT_OF_FIRST_KEY), "\"bcme\""));
-    assert_non_null(
-        strstr(varied(&pool, json, SYNTAX_JSON, VARIANT_OF_FIRST_VALUE + 1), "\"gold\", 22"));
-    assert_string_equal(varied(&pool, json, SYNTAX_JSON, VARIANT_OF_FIRST_VALUE + 2), json);
-    assert_string_equal(
-        varied(&pool, sql, SYNTAX_SQL, VARIANT_OF_ALL_VALUES),
-        "CREATE TABLE t (a char(4) DEFAULT 'x'); INSERT INTO t VALUES ('fold', 8); SELECT 1");
-    assert_string_equal(varied(&pool, "acme,gold\n", SYNTAX_TEXT, VARIANT_OF_ALL_VALUES),
-                        "acme,fold\n");
-    text_pool_fini(&pool);
-}
-
 TEST_MAIN(contents,
           TEST(a_value_has_one_part_for_each_message),
-          TEST(damaged_values_keep_their_marker_and_variants_their_form),
+          TEST(damaged_values_keep_their_marker),
           TEST(a_compressed_body_has_the_rows_of_its_content),
           TEST(items_and_attributes_in_json_are_split_into_fields),
-          TEST(a_variant_leaves_what_it_cannot_change),
-          TEST(names_match_patterns_and_flags),
-          TEST(a_variant_of_a_setup_changes_only_its_values))
+          TEST(names_match_patterns_and_flags))

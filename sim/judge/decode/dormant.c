@@ -19,11 +19,6 @@ struct changes {
     struct dormant_change *last_or_null;
 };
 
-static struct bytes key_of(const uint64_t *digest)
-{
-    return (struct bytes){(const uint8_t *)digest, sizeof(*digest)};
-}
-
 struct dormant *dormant_create(void)
 {
     struct dormant *dormant = memory_take(sizeof(*dormant));
@@ -59,13 +54,13 @@ static struct bytes kept(struct dormant *dormant, struct bytes value)
 
 void dormant_name_value(struct dormant *dormant, uint64_t digest, struct bytes value)
 {
-    struct bytes *named = pool_index_at(dormant->values, key_of(&digest), sizeof(*named));
+    struct bytes *named = pool_index_at(dormant->values, POOL_KEY(digest), sizeof(*named));
     *named = dormant->last_named = kept(dormant, value);
 }
 
 const struct bytes *dormant_value_or_null(const struct dormant *dormant, uint64_t digest)
 {
-    return pool_index_find_or_null(dormant->values, key_of(&digest));
+    return pool_index_find_or_null(dormant->values, POOL_KEY(digest));
 }
 
 void dormant_add(struct dormant *dormant,
@@ -74,7 +69,7 @@ void dormant_add(struct dormant *dormant,
                  uint32_t position)
 {
     const uint64_t digest = digest_bytes(place);
-    struct changes *changes = pool_index_at(dormant->places, key_of(&digest), sizeof(*changes));
+    struct changes *changes = pool_index_at(dormant->places, POOL_KEY(digest), sizeof(*changes));
     struct dormant_change *added = text_memory(&dormant->pool, 1, sizeof(*added));
     *added = (struct dormant_change){.value = kept(dormant, change->value),
                                      .version = change->version,
@@ -95,8 +90,8 @@ void dormant_add(struct dormant *dormant,
 
 const struct dormant_change *dormant_wake_or_null(struct dormant *dormant, struct bytes place)
 {
-    const uint64_t digest = digest_bytes(place);
-    struct changes *changes = pool_index_find_or_null(dormant->places, key_of(&digest));
+    struct changes *changes =
+        pool_index_find_or_null(dormant->places, POOL_KEY(digest_bytes(place)));
     if (changes == NULL) {
         return NULL;
     }

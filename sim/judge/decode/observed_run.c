@@ -169,10 +169,8 @@ static uint64_t digest_in(const struct stored_form *form, uint64_t digest)
 static struct known_value *
 value_of(struct observed_run *run, const struct stored_form *form, uint64_t digest)
 {
-    digest = digest_in(form, digest);
-    return pool_index_at(run->values,
-                         (struct bytes){(const uint8_t *)&digest, sizeof(digest)},
-                         sizeof(struct known_value));
+    return pool_index_at(
+        run->values, POOL_KEY(digest_in(form, digest)), sizeof(struct known_value));
 }
 
 /* Each value is decoded only the first time. */

@@ -14,4 +14,7 @@ void *pool_index_find_or_null(const struct pool_index *index, struct bytes key);
 /* The thing of a key; a new one is zeroed. */
 void *pool_index_at(struct pool_index *index, struct bytes key, size_t size);
 
+/* A number as a key. */
+#define POOL_KEY(number) ((struct bytes){(const uint8_t *)&(uint64_t){(number)}, sizeof(uint64_t)})
+
 #endif

@@ -9,7 +9,8 @@
 #include <inttypes.h>
 
 constexpr int64_t micros_of_a_date = 1000000000000; /* a smaller cell timestamp is a counter */
-constexpr uint32_t values_max = 3; /* of one field or place that are tested, for two twins each */
+constexpr uint32_t clock_tests_max = 3;
+constexpr nanos recovery_pause = MINUTES(5); /* a circuit breaker has closed by then */
 
 /* How the rows of a place compare with those of one twin. */
 struct place_gap {
@@ -35,51 +36,34 @@ struct excuse_facts {
 
 /* --- what the run itself shows ------------------------------------------------------------------ */
 
+/* Under exactly-once, a value that follows earlier messages must follow each of them once. */
+static bool is_exact_state(struct excuse_facts *facts)
+{
+    return facts->difference->rule == FIELD_CUMULATIVE &&
+           reference_forbids_duplicates(facts->reference, facts->row->version->output);
+}
+
 /* Whether the messages alone decide what is expected. A bug may need a large batch or a bad message, and no
  * fault. The run's own twin has that bug too, so only the clock can excuse such a difference. */
 static bool follows_input(struct excuse_facts *facts)
 {
     const struct difference *difference = facts->difference;
-    const struct reference_flags *flags = &facts->reference->flags;
-    const struct stored_row *row = difference->stored;
-    const struct expected_write *write = row->expected_or_null;
+    const struct expected_write *write = difference_write_or_null(difference);
     const bool is_result = write != NULL && write_is_result(write);
-    const bool is_compared = is_result && field_is_compared(difference->rule);
-    switch (difference->kind) {
-    case DIFFERENCE_VALUE:
-        return is_compared;
-    case DIFFERENCE_REFERENCE:
-        return links_find_or_null(write, difference->field.id)->is_certain ||
-               (is_compared && !row_has_field(row->values, &difference->field, 0));
-    case DIFFERENCE_TIMESTAMP:
-        return is_result && write->has_fixed_timestamp && write->timestamp > micros_of_a_date;
-    case DIFFERENCE_SHARD:
-        return names_list_field(flags->compare, SHARD_NAME);
-    case DIFFERENCE_FEWER:
-        return difference->lacking_or_null->selection == SELECTION_BY_MESSAGE &&
-               difference->count == 0;
-    case DIFFERENCE_EXTRA:
-        return write != NULL && write->selection == SELECTION_BY_MESSAGE;
-    case DIFFERENCE_DIVERTED:
-    case DIFFERENCE_MISPLACED:
-    case DIFFERENCE_GARBLED:
-    case DIFFERENCE_LOST:
-        return true;
-    case DIFFERENCE_TYPE:
-    case DIFFERENCE_PAIR:
-    case DIFFERENCE_FORM:
-    case DIFFERENCE_UNSTEADY:
-    case DIFFERENCE_SHARED:
-    case DIFFERENCE_FOLDER:
-    case DIFFERENCE_UNTRIED:
-    case DIFFERENCE_UNSTORED:
-    case DIFFERENCE_CONSTANT:
-    case DIFFERENCE_UNMARKED:
-        return false;
-    case DIFFERENCE_NONE:
-        break;
+    if (difference->kind == DIFFERENCE_VALUE) {
+        return is_result && (field_is_compared(difference->rule) || is_exact_state(facts));
     }
-    UNREACHABLE();
+    if (difference->kind == DIFFERENCE_TIMESTAMP) {
+        return is_result && write->has_fixed_timestamp && write->timestamp > micros_of_a_date;
+    }
+    if (difference->kind == DIFFERENCE_SHARD) {
+        return names_list_field(facts->reference->flags.compare, SHARD_NAME);
+    }
+    if (difference_is(difference, OF(FEWER) | OF(EXTRA))) {
+        return write != NULL && write->selection == SELECTION_BY_MESSAGE && difference->count == 0;
+    }
+    return difference_is(difference,
+                         OF(REFERENCE) | OF(DIVERTED) | OF(MISPLACED) | OF(GARBLED) | OF(LOST));
 }
 
 /* A field that was NULL has lost nothing, and a number that grows may count errors. */
@@ -115,10 +99,8 @@ static bool is_real_time(struct excuse_facts *facts)
 
 static bool lacks_twin(struct excuse_facts *facts)
 {
-    const struct difference *difference = facts->difference;
-    const bool is_of_all_messages =
-        difference->kind == DIFFERENCE_UNMARKED || difference->kind == DIFFERENCE_LOST;
-    return is_real_time(facts) && (difference->needs_twin || is_of_all_messages);
+    const bool is_of_all_messages = difference_is(facts->difference, OF(UNMARKED) | OF(LOST));
+    return is_real_time(facts) && (facts->difference->needs_twin || is_of_all_messages);
 }
 
 static bool is_job(struct excuse_facts *facts)
@@ -198,48 +180,10 @@ static bool is_in_long_twin(struct excuse_facts *facts)
     return facts->difference->needs_twin && !twin_tests_expect(facts->tests, facts->difference);
 }
 
-/* The field or the place that a difference is about. */
-static const char *subject_of(struct text_pool *pool, const struct difference *difference)
-{
-    const struct stored_version *place = difference->stored->version;
-    const struct expected_write *write = difference_write_or_null(difference);
-    const int kind = difference->kind;
-    if (write == NULL) {
-        return text_format(
-            pool, "%d %s %s %s", kind, place->output, place->location_pattern, place->column);
-    }
-    return text_format(
-        pool, "%d %" PRIu32 " %" PRIx64, kind, write->kind->index, difference->field.id);
-}
-
-/* This counts the difference as tested, unless it is like an earlier one. */
-static bool is_like_earlier(struct excuse_facts *facts)
-{
-    struct text_pool *pool = &facts->tracker->run->pool;
-    struct pool_index *tested = facts->search->tested;
-    const char *subject = subject_of(pool, facts->difference);
-    uint32_t *count = pool_index_at(tested, bytes_of_text(subject), sizeof(*count));
-    if (*count == values_max) {
-        return true;
-    }
-    auto found = row_find_or_null(facts->row->values, facts->difference->field.id, 0);
-    const char *value =
-        found != NULL ? text_copy(pool, found->text) : facts->row->version->location;
-    const char *key = text_format(pool, "%s=%s", subject, value);
-    uint32_t *repeats = pool_index_at(tested, bytes_of_text(key), sizeof(*repeats));
-    *count += *repeats == 0;
-    return (*repeats)++ > 0;
-}
-
 static bool is_with_bad_messages(struct excuse_facts *facts)
 {
     return may_be_dead_letter(facts) &&
            twin_tests_takes_bad_messages(facts->tests, facts->row->version);
-}
-
-static bool is_untried_with_bad_messages(struct excuse_facts *facts)
-{
-    return !facts->row->follows_failure && is_with_bad_messages(facts);
 }
 
 /* A bad message may change the worker's own status, but not what it stores about the good ones. */
@@ -265,9 +209,49 @@ static bool follows_deliveries(struct excuse_facts *facts)
            twin_agrees(twin_tests_deliveries(facts->tests, false), facts->difference);
 }
 
+static bool is_in_once_twin(struct excuse_facts *facts)
+{
+    return is_exact_state(facts) && twin_agrees(twin_tests_once(facts->tests), facts->difference);
+}
+
+static bool has_other_history(struct excuse_facts *facts)
+{
+    return is_exact_state(facts) &&
+           !twin_agrees(twin_tests_deliveries(facts->tests, false), facts->difference);
+}
+
+/* Each test takes two twins. So a value that one message has shown needs no second test, and after a few tests one
+ * twin with all messages is tried first. */
 static bool follows_clock(struct excuse_facts *facts)
 {
-    return twin_tests_follows_clock(facts->tests, facts->difference);
+    struct text_pool *pool = &facts->tracker->run->pool;
+    const struct difference *difference = facts->difference;
+    const struct expected_write *write = difference_write_or_null(difference);
+    auto found = row_find_or_null(facts->row->values, difference->field.id, 0);
+    const char *field = text_format(pool,
+                                    "%d %s %" PRIx64,
+                                    (int)difference->kind,
+                                    facts->row->version->location_pattern,
+                                    difference->field.id);
+    const char *value = found == NULL || write == NULL
+                            ? text_format(pool,
+                                          "%s %" PRIu32 " %" PRIu32,
+                                          field,
+                                          facts->row->record,
+                                          facts->row->version->written_at)
+                            : text_format(pool,
+                                          "%s=%s=%s",
+                                          field,
+                                          text_copy(pool, difference->field.text),
+                                          text_copy(pool, found->text));
+    bool *is_explained = pool_index_at(facts->search->tested, bytes_of_text(value), sizeof(bool));
+    uint32_t *count = pool_index_at(facts->search->tested, bytes_of_text(field), sizeof(*count));
+    if (!*is_explained) {
+        const bool is_in_whole =
+            ++*count > clock_tests_max && twin_agrees(twin_tests_whole(facts->tests), difference);
+        *is_explained = is_in_whole || twin_tests_follows_clock(facts->tests, difference);
+    }
+    return *is_explained;
 }
 
 /* The long twin has the trial run's clock, so the number of messages decides if it agrees too. */
@@ -298,14 +282,57 @@ static bool came_after_faults(struct excuse_facts *facts)
 
 static bool cannot_continue(struct excuse_facts *facts)
 {
-    return is_job(facts) || twin_tests_continued_or_null(facts->tests) == NULL;
+    return is_job(facts) || twin_tests_continued_or_null(facts->tests, 0) == NULL;
+}
+
+static bool is_blocked(struct excuse_facts *facts)
+{
+    const struct observed_run *run = facts->tracker->run;
+    bool is_held = false;
+    for (record_id id = 1; id <= run->message_count; id++) {
+        is_held |= run->messages[id].deliveries > 0 && run->messages[id].released_at == 0;
+    }
+    return is_held && !is_job(facts) && cannot_continue(facts);
 }
 
 static bool is_made_later(struct excuse_facts *facts)
 {
-    const struct final_state *continued = twin_tests_continued_or_null(facts->tests);
+    const struct final_state *continued = twin_tests_continued_or_null(facts->tests, 0);
     CHECK(continued != NULL);
     return unmarked_has_like(facts->place_or_null, continued, facts->row);
+}
+
+/* --- a dead letter of the last message of a sample ---------------------------------------------- */
+
+static bool can_be_resumed(struct excuse_facts *facts)
+{
+    return !is_job(facts) && twin_tests_continued_or_null(facts->tests, recovery_pause) != NULL;
+}
+
+static bool recovers(struct excuse_facts *facts)
+{
+    if (!can_be_resumed(facts)) {
+        return false;
+    }
+    struct observed_run *resumed = twin_tests_continued_or_null(facts->tests, recovery_pause)->run;
+    struct tracker *tracker = tracker_create(facts->reference, resumed);
+    for (auto version = resumed->first_or_null; version != NULL; version = version->next) {
+        (void)tracker_add(tracker, version);
+    }
+    tracker_update(tracker);
+    const struct observed_run *run = facts->tracker->run;
+    bool does = false;
+    for (record_id id = 1; id <= run->message_count; id++) {
+        const bool is_new = run->messages[id].deliveries == 0 && resumed->messages[id].is_released;
+        const bool is_alike = run->messages[id].sample == facts->row->message_or_null->sample;
+        does |= is_new && is_alike && !tracker->messages[id].is_diverted;
+    }
+    return does;
+}
+
+static bool has_failed_itself(struct excuse_facts *facts)
+{
+    return facts->row->follows_failure;
 }
 
 /* --- the rows of a place that name no message --------------------------------------------------- */
@@ -354,8 +381,9 @@ static struct place_gap scripted(struct excuse_facts *facts)
 /* The run and the twin with its deliveries, after one more message of each sample. */
 static struct place_gap continued(struct excuse_facts *facts)
 {
-    const struct final_state *state =
-        facts->continued.twin_or_null == NULL ? twin_tests_continued_or_null(facts->tests) : NULL;
+    const struct final_state *state = facts->continued.twin_or_null == NULL
+                                          ? twin_tests_continued_or_null(facts->tests, 0)
+                                          : NULL;
     if (state != NULL) {
         facts->continued = gap_between(facts, state, twin_tests_deliveries(facts->tests, true));
     }
@@ -377,20 +405,9 @@ static bool counts_redelivery(struct excuse_facts *facts)
     return equals_own_twin(facts) && own(facts).rows.counts_twice;
 }
 
-static bool has_other_input(struct excuse_facts *facts)
-{
-    return !own(facts).has_same_input && !scripted(facts).has_same_input;
-}
-
 static bool may_follow_timers(struct excuse_facts *facts)
 {
     return is_job(facts) && !is_declared(facts);
-}
-
-static bool can_wait_for_questions(struct excuse_facts *facts)
-{
-    const bool lacks_nothing = own(facts).has_same_input && own(facts).rows.lacked_or_null == NULL;
-    return lacks_nothing && !is_declared(facts) && !facts->search->seeks_questions;
 }
 
 static bool has_no_script(struct excuse_facts *facts)
@@ -401,6 +418,17 @@ static bool has_no_script(struct excuse_facts *facts)
 static bool equals_scripted_twin(struct excuse_facts *facts)
 {
     return scripted(facts).is_equal;
+}
+
+static bool counts_again(struct excuse_facts *facts)
+{
+    if (!facts->place_or_null->has_exact_counter || !equals_scripted_twin(facts)) {
+        return false;
+    }
+    const struct place_gap once =
+        gap_between(facts, &facts->tracker->state, twin_tests_once(facts->tests));
+    show(facts->difference, once.rows);
+    return !once.is_equal;
 }
 
 static bool lacks_no_row(struct excuse_facts *facts)
@@ -436,58 +464,60 @@ static bool is_filled_later(struct excuse_facts *facts)
 
 /* --- the table ---------------------------------------------------------------------------------- */
 
-#define OF(kind) (UINT32_C(1) << DIFFERENCE_##kind)
-
 enum : uint32_t {
     OF_ALL = 2 * OF(UNMARKED) - 1,
     OF_OTHER_PLACE = OF(DIVERTED) | OF(EXTRA) | OF(FOLDER),
-    /* No twin has the run's random values, and the next two need no fault or are declared. */
-    OF_ONE_ROW =
-        OF_ALL & ~(OF(REFERENCE) | OF(PAIR) | OF(UNSTORED) | OF(UNTRIED) | OF(LOST) | OF(UNMARKED)),
+    /* No twin has the run's random values, and the other kinds have rows of their own. */
+    OF_ONE_ROW = OF_ALL & ~(OF(REFERENCE) | OF(PAIR) | OF(UNSTORED) | OF(UNRECOVERED) | OF(LOST) |
+                            OF(UNMARKED)),
     /* This bit marks the rows that may make a twin. They are left out in real time, and by excuses_foresee. */
     BY_TWIN = OF_ALL + 1,
 };
 
 /* clang-format off */
 static const struct excuse_rule excuses[] = {
-    {"no-twin", OF_ALL, lacks_twin, OUTCOME_NOT_JUDGED,
+    {"no-twin", OF_ALL, lacks_twin, ASK_UNJUDGED,
      "The worker runs in real time, and only a further twin could tell what is expected."},
     {"long-twin", OF_ALL | BY_TWIN, is_in_long_twin, OUTCOME_EXPLAINED,
      "The message comes too late for the shared twin, and a longer twin agrees with the run."},
-    {"like-earlier", OF_ALL | BY_TWIN, is_like_earlier, OUTCOME_NOT_JUDGED,
-     "The same value, or three others, of this field or place were tested already."},
-    {"untried-among-bad", OF(DIVERTED) | BY_TWIN, is_untried_with_bad_messages, ASK_UNTRIED,
-     "The message went where malformed ones go, although nothing had failed for it."},
     {"among-bad", OF_OTHER_PLACE | BY_TWIN, is_with_bad_messages, OUTCOME_EXPLAINED,
      "The message went where malformed ones go, so it is a dead letter."},
     {"own-twin", (OF_ONE_ROW & ~OF(UNSTEADY)) | BY_TWIN, is_in_own_twin, OUTCOME_EXPLAINED,
      "It does not follow the message, and the own twin has it too, or differs from the shared one there."},
     {"deliveries", OF_ONE_ROW | BY_TWIN, follows_deliveries, OUTCOME_EXPLAINED,
      "A twin with the run's deliveries has the same number of rows, or the same cumulative value."},
+    {"each-once", OF(VALUE) | BY_TWIN, is_in_once_twin, OUTCOME_EXPLAINED,
+     "Under exactly-once, a twin that gets each message once, in the run's order, has the same cumulative value."},
     {"message-count", OF(VALUE) | OF(MISPLACED) | OF(GARBLED) | BY_TWIN, follows_message_count, ASK_DRIFTS,
      "Twins have it after as many messages, whatever the clock, as with a quota."},
     {"clock", OF_ONE_ROW | BY_TWIN, follows_clock, OUTCOME_EXPLAINED,
      "A twin has it with the clock of the write or of the run's start, or these two differ there."},
+    {"other-history", OF(VALUE) | BY_TWIN, has_other_history, ASK_TIMING,
+     "Under exactly-once, not even a twin with the repeated deliveries has that cumulative value."},
+    {"recovers", OF(UNRECOVERED) | BY_TWIN, recovers, OUTCOME_EXPLAINED,
+     "The last message of a sample is a dead letter, and one that comes minutes after the faults is stored."},
+    {"never-recovers", OF(UNRECOVERED) | BY_TWIN, can_be_resumed, OUTCOME_FINDING,
+     "Those later messages are dead letters too."},
     {"threshold", OF(LOST) | BY_TWIN, may_need_more_messages, OUTCOME_EXPLAINED,
      "A row about something that a message names is missing, but twins do not always have it, or another took its place."},
     {"lost-after-faults", OF(LOST) | BY_TWIN, came_after_faults, OUTCOME_FINDING,
      "Such a row is missing although a message about it came after the last fault."},
-    {"cannot-continue", OF(LOST) | BY_TWIN, cannot_continue, OUTCOME_NOT_JUDGED,
-     "The program is a job or finishes no further message, so only the comparison of the whole place can tell."},
+    {"blocked", OF(LOST) | BY_TWIN, is_blocked, OUTCOME_EXPLAINED,
+     "The worker has stopped at a message, and those behind it may yet make the row."},
+    {"cannot-continue", OF(LOST) | BY_TWIN, cannot_continue, ASK_TIMING,
+     "The program is a job or finishes no further message, so no run shows whether the row comes later."},
     {"made-later", OF(LOST) | BY_TWIN, is_made_later, OUTCOME_EXPLAINED,
      "One more message makes the missing row, as in a cache."},
     {"redelivery-counted", OF(UNMARKED) | BY_TWIN, counts_redelivery, ASK_COUNTS_TWICE,
      "The rows that name no message are those of the own twin, but for a field that a redelivery changes."},
     {"same-rows", OF(UNMARKED) | BY_TWIN, equals_own_twin, OUTCOME_EXPLAINED,
      "Those rows are the same as in the own twin."},
-    {"other-input", OF(UNMARKED) | BY_TWIN, has_other_input, OUTCOME_NOT_JUDGED,
-     "No twin got the same messages as the run."},
     {"job-timers", OF(UNMARKED) | BY_TWIN, may_follow_timers, ASK_TIMING,
      "The program is a job, and no twin has the moments at which its timers fired."},
-    {"only-more-rows", OF(UNMARKED) | BY_TWIN, can_wait_for_questions, OUTCOME_NOT_JUDGED,
-     "The run lacks no row of the own twin, so the next rules are tried only if it has no finding."},
     {"no-script", OF(UNMARKED) | BY_TWIN, has_no_script, ASK_TIMING,
      "The twin with the run's deliveries did not get the same messages."},
+    {"counted-again", OF(UNMARKED) | BY_TWIN, counts_again, OUTCOME_FINDING,
+     "Under exactly-once, a counter is as in the twin with the run's deliveries, and not as with each message once."},
     {"same-deliveries", OF(UNMARKED) | BY_TWIN, equals_scripted_twin, OUTCOME_EXPLAINED,
      "The twin with the run's deliveries has the same rows."},
     {"declared", OF(UNMARKED) | BY_TWIN, is_declared, OUTCOME_FINDING,
@@ -520,8 +550,6 @@ static const struct excuse_rule excuses[] = {
      "A constant of rows that name no message has changed, in a run with bad messages or dead letters."},
     {"cell-counter", OF(TIMESTAMP), has_fixed_timestamp, ASK_CHANGES,
      "The fixed timestamp of a cell has changed, and may be a counter."},
-    {"unfinished", OF(REFERENCE), NULL, ASK_REFERENCE,
-     "A generated id leads to no row, as when a manifest is written last."},
     {"failover", OF(SHARD), NULL, ASK_SHARD,
      "A row is in another shard, and readers may look in all of them."},
     {"job-rows", OF(FEWER), is_job, ASK_TIMING,
@@ -530,8 +558,10 @@ static const struct excuse_rule excuses[] = {
      "Another message has the missing row instead, as with the first order of a customer."},
     {"extra-row", OF(EXTRA), destroys_nothing, ASK_EXTRA_ROWS,
      "A further row destroys no earlier one, and may record a failure."},
-    {"untried", OF(UNTRIED), NULL, ASK_UNTRIED,
-     "A message is a dead letter although nothing failed for it, as with a circuit breaker."},
+    {"own-failure", OF(UNRECOVERED), has_failed_itself, OUTCOME_EXPLAINED,
+     "No further message can be sent, as to a job, but the last one became a dead letter after a request had failed."},
+    {"untried", OF(UNRECOVERED), NULL, ASK_UNTRIED,
+     "No further message can be sent, and the last one is a dead letter although nothing failed for it."},
     {"filter", OF(UNSTORED), NULL, ASK_SELECTS,
      "Only some messages of a sample arrive even without faults, as with alerts."},
     {"unconfirmed", OF(FORM) | OF(SHARED) | OF(FEWER), is_real_time, ASK_TIMING,
@@ -559,8 +589,8 @@ first_match(struct excuse_search *search, struct difference *difference, bool ma
                                  .place_or_null = difference->place_or_null};
     for (const struct excuse_rule *row = excuses;; row++) {
         CHECK(row < excuses + ARRAY_COUNT(excuses));
-        const bool applies = (row->kinds >> difference->kind & 1) != 0 &&
-                             (may_use_twins || (row->kinds & BY_TWIN) == 0);
+        const bool applies =
+            difference_is(difference, row->kinds) && (may_use_twins || (row->kinds & BY_TWIN) == 0);
         if (applies && (row->matches_or_null == NULL || row->matches_or_null(&facts))) {
             return row;
         }
@@ -569,7 +599,10 @@ first_match(struct excuse_search *search, struct difference *difference, bool ma
 
 enum excuse_outcome excuses_foresee(struct excuse_search *search, struct difference *difference)
 {
-    return first_match(search, difference, false)->outcome;
+    /* Here a twin can also accuse. */
+    return difference->kind == DIFFERENCE_UNRECOVERED
+               ? OUTCOME_FINDING
+               : first_match(search, difference, false)->outcome;
 }
 
 enum excuse_outcome excuses_decide(struct excuse_search *search, struct difference *difference)

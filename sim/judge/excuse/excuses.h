@@ -12,12 +12,11 @@
 
 enum excuse_outcome : uint8_t {
     OUTCOME_FINDING = 0,
-    OUTCOME_EXPLAINED,  /* a run has shown why it differs */
-    OUTCOME_NOT_JUDGED, /* no run has */
+    OUTCOME_EXPLAINED, /* a run has shown why it differs */
     /* Correct and wrong programs look alike in the rest, so each is a question to the user. */
     ASK_CHANGES,
     ASK_TIMING,
-    ASK_REFERENCE,
+    ASK_UNJUDGED,
     ASK_DEAD_LETTERS,
     ASK_UNTRIED,
     ASK_EXTRA_ROWS,
@@ -50,7 +49,7 @@ const struct excuse_rule *excuses_row_or_null(size_t index);
 struct excuse_search {
     struct twin_tests tests;
     bool seeks_questions;      /* otherwise no twin is made that could only settle a question */
-    struct pool_index *tested; /* counts, by field or place and by value */
+    struct pool_index *tested; /* what the clock has explained so far */
 };
 
 /* The outcome if no twin explains a difference. This makes no twin. */

@@ -17,10 +17,9 @@ static const char *result_of(enum excuse_outcome outcome)
 {
     static const char *const results[] = {[OUTCOME_FINDING] = "finding",
                                           [OUTCOME_EXPLAINED] = "allowed",
-                                          [OUTCOME_NOT_JUDGED] = "not judged",
                                           [ASK_CHANGES] = "`changes/`",
                                           [ASK_TIMING] = "`other-rows/` or `changes/`",
-                                          [ASK_REFERENCE] = "`reference/`",
+                                          [ASK_UNJUDGED] = "`unjudged/`",
                                           [ASK_DEAD_LETTERS] = "`dead-letters/`",
                                           [ASK_UNTRIED] = "`untried/`",
                                           [ASK_EXTRA_ROWS] = "`extra-rows/`",

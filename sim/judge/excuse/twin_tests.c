@@ -55,15 +55,17 @@ struct script {
     bool has_shorter_pause;
 };
 
-static struct script script_of(const struct tracker *tracker)
+static struct script script_of(const struct tracker *tracker, bool has_repeats)
 {
     struct observed_run *run = tracker->run;
     struct feed_step *steps = text_memory(&run->pool, run->delivery_count + 1, sizeof(*steps));
     struct script script = {.steps.items = steps};
+    bool *is_listed = text_memory(&run->pool, (size_t)run->message_count + 1, sizeof(bool));
     nanos last = 0;
     nanos skipped = 0;
     for (auto at = run->deliveries_or_null; at != NULL; at = at->next) {
-        if (was_handled(tracker, at)) {
+        if (was_handled(tracker, at) && !is_listed[at->record]) {
+            is_listed[at->record] = !has_repeats;
             skipped += nanos_sub(at->time - last, PAUSE_MAX);
             last = at->time;
             steps[script.steps.count++] = (struct feed_step){at->record, at->time - skipped};
@@ -77,14 +79,22 @@ const struct final_state *twin_tests_deliveries(struct twin_tests *tests, bool h
 {
     return twin_of(tests,
                    (struct twin_order){.kind = TWIN_DELIVERIES,
-                                       .script = script_of(tests->tracker).steps,
+                                       .script = script_of(tests->tracker, true).steps,
                                        .has_last_round = has_last_round});
 }
 
-const struct final_state *twin_tests_continued_or_null(struct twin_tests *tests)
+const struct final_state *twin_tests_once(struct twin_tests *tests)
+{
+    return twin_of(
+        tests,
+        (struct twin_order){TWIN_DELIVERIES, .script = script_of(tests->tracker, false).steps});
+}
+
+const struct final_state *twin_tests_continued_or_null(struct twin_tests *tests, nanos pause)
 {
     const struct observed_run *run = tests->tracker->run;
-    auto twin = twin_of(tests, (struct twin_order){.kind = TWIN_FAULTY, .has_last_round = true});
+    auto twin =
+        twin_of(tests, (struct twin_order){TWIN_FAULTY, .time = pause, .has_last_round = true});
     uint64_t delivered = 0; /* a bit for each sample */
     uint64_t finished = 0;
     for (record_id id = 1; id <= run->message_count && id <= twin->run->message_count; id++) {
@@ -111,9 +121,14 @@ const struct final_state *twin_tests_shortest(struct twin_tests *tests)
     return slow_twin(tests, tracker->reference->sample_count, last_time(tracker->run));
 }
 
+const struct final_state *twin_tests_whole(struct twin_tests *tests)
+{
+    return slow_twin(tests, tests->tracker->run->message_count, last_time(tests->tracker->run));
+}
+
 bool twin_tests_shorten_pause(const struct twin_tests *tests)
 {
-    return script_of(tests->tracker).has_shorter_pause;
+    return script_of(tests->tracker, true).has_shorter_pause;
 }
 
 static bool has_fewer_than(const struct final_state *twin, const struct difference *difference)
@@ -190,9 +205,8 @@ bool twin_agrees(const struct final_state *twin, const struct difference *differ
 
 bool twin_may_follow_deliveries(const struct difference *difference)
 {
-    return difference->kind == DIFFERENCE_VALUE
-               ? difference->rule == FIELD_CUMULATIVE
-               : difference->kind == DIFFERENCE_FEWER || difference->kind == DIFFERENCE_EXTRA;
+    return difference->kind == DIFFERENCE_VALUE ? difference->rule == FIELD_CUMULATIVE
+                                                : difference_is(difference, OF(FEWER) | OF(EXTRA));
 }
 
 bool twin_differs_from(const struct final_state *one,
@@ -200,8 +214,8 @@ bool twin_differs_from(const struct final_state *one,
                        const struct difference *difference)
 {
     const struct expected_write *write = difference->stored->expected_or_null;
-    if (twin_may_follow_deliveries(difference) || difference->kind == DIFFERENCE_FOLDER ||
-        difference->kind == DIFFERENCE_SHARED) {
+    if (twin_may_follow_deliveries(difference) ||
+        difference_is(difference, OF(FOLDER) | OF(SHARED))) {
         return false;
     }
     bool does = false;

@@ -21,12 +21,18 @@ const struct final_state *twin_tests_own(struct twin_tests *tests);
 const struct final_state *twin_tests_long(struct twin_tests *tests);
 const struct final_state *twin_tests_deliveries(struct twin_tests *tests, bool has_last_round);
 
+/* The same with only the first delivery of each message. */
+const struct final_state *twin_tests_once(struct twin_tests *tests);
+
+/* All messages of the run, one after the other, up to the time of its last write. */
+const struct final_state *twin_tests_whole(struct twin_tests *tests);
+
 /* One message of each sample, at the time of the run's last write. */
 const struct final_state *twin_tests_shortest(struct twin_tests *tests);
 
-/* The run with one more message of each sample. NULL if the worker has not finished those, as when it waits for
- * its batch to fill. */
-const struct final_state *twin_tests_continued_or_null(struct twin_tests *tests);
+/* The run with one more message of each sample; with a pause, two more, each so long after the last. NULL if the
+ * worker has not finished those, as when it waits for its batch to fill. */
+const struct final_state *twin_tests_continued_or_null(struct twin_tests *tests, nanos pause);
 
 /* Whether the twin with the run's deliveries has left out part of a long pause. */
 bool twin_tests_shorten_pause(const struct twin_tests *tests);

@@ -20,7 +20,7 @@ enum twin_kind {
 struct twin_order {
     enum twin_kind kind;
     uint32_t message_count;
-    nanos time; /* since the start of the run */
+    nanos time; /* since the start of the run; for TWIN_FAULTY, the pause before a last round */
     struct feed_script script;
     bool has_last_round; /* when it would end, one more message of each sample comes */
 };

@@ -178,10 +178,13 @@ static bool is_sum_in_place(const struct measure *measure)
 
 static void ask_about_repeat(struct violations to,
                              const struct reference_output *destination,
+                             const struct stored_row *row,
                              const char *stored)
 {
     struct report_question question = *destination->question_of_repeat_or_null;
     question.stored = stored;
+    question.record = row->record;
+    question.position = row->version->written_at;
     violations_ask(to, question);
 }
 
@@ -193,7 +196,7 @@ static void ask_about_repeats(struct violations to)
     for (auto kind = tracker->reference->kinds; kind != NULL; kind = kind->next) {
         const struct stored_row *repeat = tracker->repeats[kind->index];
         if (repeat != NULL && kind->destination->question_of_repeat_or_null != NULL) {
-            ask_about_repeat(to, kind->destination, wording_write(tracker, repeat));
+            ask_about_repeat(to, kind->destination, repeat, wording_write(tracker, repeat));
         }
     }
     for (auto measure = tracker->reference->totals->measures; measure != NULL;
@@ -203,6 +206,7 @@ static void ask_about_repeats(struct violations to)
             const struct tally_reading *reading = &tracker->readings[measure->index];
             ask_about_repeat(to,
                              measure->destination,
+                             &(struct stored_row){.version = reading->last_or_null},
                              text_format(pool,
                                          "%s rows, where these messages make %s without faults",
                                          fixed_text(pool, reading->value),

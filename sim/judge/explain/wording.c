@@ -110,17 +110,10 @@ const char *wording_write(const struct tracker *tracker, const struct stored_row
 struct wording_rows wording_rows(struct text_pool *pool, const struct difference *difference)
 {
     /* These are about the place or the time of a row, or about other rows. */
-    static const bool shows_no_rows[DIFFERENCE_UNMARKED + 1] = {[DIFFERENCE_TIMESTAMP] = true,
-                                                                [DIFFERENCE_SHARD] = true,
-                                                                [DIFFERENCE_FOLDER] = true,
-                                                                [DIFFERENCE_MISPLACED] = true,
-                                                                [DIFFERENCE_GARBLED] = true,
-                                                                [DIFFERENCE_UNSTORED] = true,
-                                                                [DIFFERENCE_REFERENCE] = true,
-                                                                [DIFFERENCE_SHARED] = true,
-                                                                [DIFFERENCE_PAIR] = true};
+    constexpr uint32_t of_place = OF(SHARD) | OF(FOLDER) | OF(MISPLACED) | OF(GARBLED);
+    constexpr uint32_t of_others = OF(UNSTORED) | OF(REFERENCE) | OF(SHARED) | OF(PAIR);
     const enum difference_kind kind = difference->kind;
-    if (shows_no_rows[kind]) {
+    if (difference_is(difference, of_place | OF(TIMESTAMP) | of_others)) {
         return (struct wording_rows){0};
     }
     const struct stored_row *row = difference->stored;
@@ -165,25 +158,21 @@ struct question_words {
     const char *after;
 };
 
+/* clang-format off */
 static const struct question_words questions[] = {
     [ASK_CHANGES] = {"changes", "Is", "meant to change after a fault"},
-    [ASK_TIMING] = {"other-rows",
-                    "May",
-                    "have other rows when a fault delays or reorders messages"},
-    [ASK_REFERENCE] = {"reference", "May", "refer to no row after a fault"},
+    [ASK_TIMING] = {"other-rows", "May", "have other rows when a fault delays or reorders messages"},
+    [ASK_UNJUDGED] = {"unjudged", "In real time, no run without faults is as long as this one. May", "stay unchecked for its last messages"},
     [ASK_DEAD_LETTERS] = {"dead-letters", "Is", "a place for dead letters that somebody reads"},
-    [ASK_UNTRIED] = {"untried", "May", "take a message whose own handling has not failed"},
+    [ASK_UNTRIED] = {"untried", "The last message went to", "although nothing had failed for it, and no run shows that it goes back to storing messages. Does it"},
     [ASK_EXTRA_ROWS] = {"extra-rows", "Is", "meant to get further rows after a fault"},
     [ASK_SHARD] = {"shard", "May a fault move a row of", "to another shard"},
-    [ASK_SELECTS] = {"selects",
-                     "Is",
-                     "meant to get only some of the messages that are like one sample"},
+    [ASK_SELECTS] = {"selects", "Is", "meant to get only some of the messages that are like one sample"},
     [ASK_DRIFTS] = {"drifts", "Is", "meant to change after many messages"},
     [ASK_OUTDATED] = {"outdated", "May", "be out of date until the next message comes"},
-    [ASK_COUNTS_TWICE] = {"counts-twice",
-                          "May",
-                          "count a message again when it is delivered again"},
+    [ASK_COUNTS_TWICE] = {"counts-twice", "May", "count a message again when it is delivered again"},
 };
+/* clang-format on */
 
 static struct report_question
 ask(struct text_pool *pool, struct question_words words, const char *subject, const char *remedy)
@@ -278,8 +267,11 @@ struct report_question wording_ask(const struct tracker *tracker,
     struct text_pool *pool = &tracker->run->pool;
     struct report_question question = question_of(tracker, difference, outcome);
     const struct wording_rows rows = wording_rows(pool, difference);
+    /* These have a row of the twin, or one of another write. */
+    const bool has_no_write =
+        difference_is(difference, OF(FEWER) | OF(LOST) | OF(UNSTORED) | OF(UNMARKED));
     question.record = difference->stored->record;
-    question.position = difference->stored->version->written_at;
+    question.position = has_no_write ? 0 : difference->stored->version->written_at;
     question.expected = rows.expected;
     question.stored = rows.stored != NULL
                           ? rows.stored
@@ -314,6 +306,11 @@ static const char *expected_form(struct violations to, const struct difference *
                        violations_shown(to, field->text));
 }
 
+static const struct id_link *link_of(const struct difference *difference)
+{
+    return links_find_or_null(difference->stored->expected_or_null, difference->field.id);
+}
+
 /* What continues the sentence that gives the stored value; NULL if the difference is not about one field. */
 static const char *what_is_expected(struct violations to, const struct difference *difference)
 {
@@ -334,10 +331,11 @@ static const char *what_is_expected(struct violations to, const struct differenc
         return ", as a string; without faults it is no string";
     }
     if (difference->kind == DIFFERENCE_REFERENCE) {
-        auto link = links_find_or_null(difference->stored->expected_or_null, field->id);
-        return text_format(pool,
-                           ", which is not the id of its row in %s",
-                           violations_name(to, link->parent->output));
+        const struct id_link *link = link_of(difference);
+        const char *parent = violations_name(to, link->parent->output);
+        return link->is_certain
+                   ? text_format(pool, ", which is not the id of its row in %s", parent)
+                   : NULL;
     }
     return difference->kind == DIFFERENCE_FORM ? expected_form(to, difference)
                                                : fixed[difference->kind];
@@ -420,6 +418,16 @@ void wording_report(struct violations to, const struct difference *difference)
                        "{record} went to %s instead of its destination, and --dead-letters does "
                        "not name that",
                        place);
+    } else if (kind == DIFFERENCE_UNRECOVERED) {
+        violations_add(
+            to,
+            violations_flaw(FINDING_STUCK, AUDIT_FLAW_UNRECOVERED, row),
+            "{record} went to %s, and so did the messages that came minutes after the last fault",
+            place);
+    } else if (kind == DIFFERENCE_REFERENCE) {
+        report_absence(to,
+                       difference,
+                       violations_text(to, wording_place(to.tracker, link_of(difference)->parent)));
     } else if (kind == DIFFERENCE_EXTRA && row->record == 0) {
         violations_add(to,
                        violations_flaw(FINDING_LOSS, AUDIT_FLAW_DESTROYED, row),

@@ -99,8 +99,8 @@ static bool has_sum_of_all(const struct subject *subject)
     const struct expected_write *write = subject->write;
     bool has = false;
     for (uint32_t i = 0; i < write->field_count; i++) {
-        has |= totals_have_sum(
-            subject->reference->totals, write->kind->destination, write->fields[i].name);
+        has |= totals_have(
+            subject->reference->totals, write->kind->destination, write->fields[i].name, true);
     }
     const bool is_summary = write->kind->may_be_summary && !write->kind->is_rewritten;
     return has && is_summary && subject->reference->samples[subject->write->sample].is_counted;

@@ -55,7 +55,7 @@ bool totals_is_unjudged_counter(const struct measure *measure)
     return measure->keeps_growing && !is_judged && !measure->is_bookkeeping;
 }
 
-static bool have(const struct totals *totals,
+bool totals_have(const struct totals *totals,
                  const struct reference_output *destination,
                  const char *field,
                  bool must_be_sum)
@@ -67,20 +67,6 @@ static bool have(const struct totals *totals,
         }
     }
     return has;
-}
-
-bool totals_have(const struct totals *totals,
-                 const struct reference_output *destination,
-                 const char *field)
-{
-    return have(totals, destination, field, false);
-}
-
-bool totals_have_sum(const struct totals *totals,
-                     const struct reference_output *destination,
-                     const char *field)
-{
-    return have(totals, destination, field, true);
 }
 
 /* NULL if the reference has no such measure, and the tally adds none. */
@@ -202,14 +188,17 @@ static void add_peaks(struct tally *tally, const struct stored_row *row)
         const struct decoded_field *field = &write->fields[i];
         struct tally_entry entry = {.version = row->version,
                                     .destination = write->kind->destination};
-        if (write->rules[i] != FIELD_CUMULATIVE || field->word != 0 ||
+        /* A word may be a column of CSV, but not the digits of a negative number. */
+        const bool is_digits =
+            field->word != 0 && fixed_is_number(row_text(row->values, field->id - field->word, i));
+        if (write->rules[i] != FIELD_CUMULATIVE || is_digits ||
             !fixed_parse(row_text(row->values, field->id, i), &entry.amount)) {
             continue;
         }
         (void)add_entry(tally, entry, MEASURE_PEAK, field->name, "");
         for (uint32_t k = 0; k < write->field_count; k++) {
             const struct decoded_field *by = &write->fields[k];
-            if (by->word == 0 && !field_varies(write->rules[k]) &&
+            if ((by->word == 0 || field->word != 0) && !field_varies(write->rules[k]) &&
                 !text_has_marker_place(by->text)) {
                 const char *group = text_format(pool, "%s %s", by->name, text_copy(pool, by->text));
                 (void)add_entry(tally, entry, MEASURE_PEAK, field->name, group);

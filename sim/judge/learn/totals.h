@@ -57,15 +57,11 @@ struct totals {
 /* Add the measures to a reference that has its writes, and decide which are totals. */
 void totals_learn(struct trials *trials);
 
-/* Whether a total judges this field. */
+/* Whether a total judges this field; with `must_be_sum`, by its sum over all rows or in one. */
 bool totals_have(const struct totals *totals,
                  const struct reference_output *destination,
-                 const char *field);
-
-/* Whether a total judges it by its sum over all rows or in one. */
-bool totals_have_sum(const struct totals *totals,
-                     const struct reference_output *destination,
-                     const char *field);
+                 const char *field,
+                 bool must_be_sum);
 
 /* Whether messages that came one by one each added a number of their own. */
 bool totals_add_own_numbers(const struct reference *reference, const struct measure *measure);

@@ -194,6 +194,11 @@ void twin_learn(struct trials *trials)
 
 /* --- what rows have in common ------------------------------------------------------------------ */
 
+static bool has_other_count(const struct expected_write *write)
+{
+    return write->role == ROLE_OCCASIONAL || (write->role == ROLE_REQUIRED && write->multiple > 1);
+}
+
 /* The number of a message's rows, their shard and a cell's timestamp are compared only if two runs without faults
  * agree in them. Otherwise they follow the batches or the clock. */
 static void see_rows(const struct trials *trials, struct expected_write *write)
@@ -203,10 +208,8 @@ static void see_rows(const struct trials *trials, struct expected_write *write)
     const struct final_state *const states[] = {trial, reference->twin};
     uint32_t count = 0;
     uint32_t pairs = 0;
-    const bool has_other_count =
-        write->role == ROLE_OCCASIONAL || (write->role == ROLE_REQUIRED && write->multiple > 1);
     write->has_count_by_message =
-        has_other_count && write->selection == SELECTION_NONE && !write->kind->is_versioned;
+        has_other_count(write) && write->selection == SELECTION_NONE && !write->kind->is_versioned;
     write->has_fixed_timestamp = write->kind->column[0] != '\0' && write->is_in_both_runs;
     write->has_shard_by_message =
         write->location.rule != LOCATION_EXACT && !write_is_ignored(reference, write, SHARD_NAME);
@@ -235,23 +238,29 @@ static void see_rows(const struct trials *trials, struct expected_write *write)
         pairs >= AGREEMENTS_MIN && write->multiple == 1 && !reference->has_real_clock;
 }
 
-static bool needs_long_twin(const struct reference *reference)
+/* The run that tells most about what differs from one message to the next. */
+static enum experiment_kind twin_to_share(struct trials *trials)
 {
-    bool does = false;
-    for (auto write = reference->writes; write != NULL; write = write->next_of_all) {
-        does |= write->selection == SELECTION_BY_MESSAGE;
+    bool has_own_values = false;
+    bool has_own_counts = false;
+    for (auto write = trials->reference->writes; write != NULL; write = write->next_of_all) {
+        has_own_values |= write->selection == SELECTION_BY_MESSAGE;
+        has_own_counts |= has_other_count(write) || write->location.rule != LOCATION_EXACT;
         for (uint32_t i = 0; i < write->field_count; i++) {
-            does |= write->rules[i] == FIELD_DERIVED || write->rules[i] == FIELD_STATE;
+            has_own_values |= write->rules[i] == FIELD_DERIVED || write->rules[i] == FIELD_STATE;
         }
     }
-    return does;
+    const bool needs_long = trials->reference->has_real_clock && (has_own_values || has_own_counts);
+    if (needs_long && trials_run(trials, EXPERIMENT_LONG) != NULL) {
+        return EXPERIMENT_LONG;
+    }
+    return has_own_values ? EXPERIMENT_TWIN : EXPERIMENT_UNLIKE;
 }
 
 void twin_keep(struct trials *trials)
 {
     struct reference *reference = trials->reference;
-    reference->twin =
-        trials_state(trials, needs_long_twin(reference) ? EXPERIMENT_TWIN : EXPERIMENT_UNLIKE);
+    reference->twin = trials_state(trials, twin_to_share(trials));
     CHECK(reference->twin != NULL);
     for (auto write = reference->writes; write != NULL; write = write->next_of_all) {
         see_rows(trials, write);

@@ -64,8 +64,7 @@ static struct row_set set_of(struct projection projection, const struct final_st
         if (digest == 0) {
             continue;
         }
-        bool *is_seen = pool_index_at(
-            seen, (struct bytes){(const uint8_t *)&digest, sizeof(digest)}, sizeof(bool));
+        bool *is_seen = pool_index_at(seen, POOL_KEY(digest), sizeof(bool));
         set.digest += *is_seen && !projection.counts_duplicates ? 0 : digest_mix(digest);
         set.distinct_count += !*is_seen;
         *is_seen = true;
@@ -91,18 +90,13 @@ const struct unmarked_place *unmarked_place_or_null(const struct reference *refe
     return place;
 }
 
-static struct bytes key_of(const struct decoded_field *field)
-{
-    return (struct bytes){(const uint8_t *)&field->id, sizeof(field->id)};
-}
-
 const struct decoded_field *unmarked_new_field(const struct unmarked_place *place,
                                                const struct stored_row *row)
 {
     for (uint32_t i = 0; place->columns_or_null != NULL && i < row->values.count; i++) {
         const struct decoded_field *field = &row->values.fields[i];
         if (field->word == 0 &&
-            pool_index_find_or_null(place->columns_or_null, key_of(field)) == NULL &&
+            pool_index_find_or_null(place->columns_or_null, POOL_KEY(field->id)) == NULL &&
             !reference_ignores(place->reference, row->version->output, field->name)) {
             return field;
         }
@@ -110,23 +104,19 @@ const struct decoded_field *unmarked_new_field(const struct unmarked_place *plac
     return NULL;
 }
 
-const struct decoded_field *unmarked_lacked_field(const struct unmarked_place *place,
-                                                  const struct stored_row *row)
+static bool
+has_field(const struct stored_row *row, const struct decoded_field *field, bool needs_text)
 {
-    for (uint32_t i = 0; i < place->usual.count; i++) {
-        if (!row_has_id(row->values, place->usual.fields[i].id, i)) {
-            return &place->usual.fields[i];
-        }
-    }
-    return NULL;
+    return needs_text ? row_has_field(row->values, field, 0)
+                      : row_has_id(row->values, field->id, 0);
 }
 
-const struct decoded_field *unmarked_changed_constant(const struct unmarked_place *place,
-                                                      const struct stored_row *row)
+const struct decoded_field *
+unmarked_lacked_field(struct row_values fields, const struct stored_row *row, bool needs_text)
 {
-    for (uint32_t i = 0; i < place->constants.count; i++) {
-        if (!row_has_field(row->values, &place->constants.fields[i], i)) {
-            return &place->constants.fields[i];
+    for (uint32_t i = 0; i < fields.count; i++) {
+        if (!has_field(row, &fields.fields[i], needs_text)) {
+            return &fields.fields[i];
         }
     }
     return NULL;
@@ -184,8 +174,7 @@ static const struct stored_row *find_surplus(struct projection projection,
     for (size_t i = 0; i < ARRAY_COUNT(states); i++) {
         for (auto row = states[i]->unmarked; row != NULL && surplus == NULL; row = row->next) {
             const uint64_t digest = is_in(projection.place, row) ? digest_of(projection, row) : 0;
-            uint32_t *count = pool_index_at(
-                counts, (struct bytes){(const uint8_t *)&digest, sizeof(digest)}, sizeof(*count));
+            uint32_t *count = pool_index_at(counts, POOL_KEY(digest), sizeof(*count));
             if (i == 0) {
                 ++*count;
             } else if (*count > 0) {
@@ -347,7 +336,7 @@ static void add_fields(struct unmarked_place *place, const struct stored_row *ro
         const struct decoded_field *own = &row->values.fields[i];
         struct unmarked_field **link = link_to(place, own->id);
         if (*link == NULL && own->word == 0 &&
-            !totals_have_sum(reference->totals, destination, own->name) &&
+            !totals_have(reference->totals, destination, own->name, true) &&
             !reference_ignores(reference, row->version->output, own->name)) {
             *link =
                 POOL_NEW(reference->pool, struct unmarked_field, .name = own->name, .id = own->id);
@@ -373,6 +362,15 @@ static bool is_comparable(struct trials *trials, struct projection one)
            !varies(trials, one);
 }
 
+static bool is_counter(const struct unmarked_place *place, const struct unmarked_field *field)
+{
+    bool is = false;
+    for (auto at = place->reference->totals->measures; at != NULL; at = at->next) {
+        is |= totals_is_unjudged_counter(at) && strcmp(at->field, field->name) == 0;
+    }
+    return is && reference_has_deliveries_twins(place->reference);
+}
+
 static void choose_fields(struct trials *trials, struct unmarked_place *place)
 {
     for (struct unmarked_field **link = &place->fields; *link != NULL;) {
@@ -385,6 +383,7 @@ static void choose_fields(struct trials *trials, struct unmarked_place *place)
         field->follows_deliveries = !place->has_examples && !forbids_duplicates(place) &&
                                     changes_in(trials, one, EXPERIMENT_REPEATED);
         place->is_required |= names_list_field(place->reference->flags.compare, field->name);
+        place->has_exact_counter |= forbids_duplicates(place) && is_counter(place, field);
         link = &field->next;
     }
     place->counts_duplicates = forbids_duplicates(place);
@@ -425,7 +424,7 @@ static void list_columns(const struct trials *trials, struct unmarked_place *pla
     place->columns_or_null = pool_index_create(reference->pool);
     for (auto row = trials->first->unmarked; row != NULL; row = row->next) {
         for (uint32_t i = 0; i < row->values.count && is_beside(place, row); i++) {
-            (void)pool_index_at(place->columns_or_null, key_of(&row->values.fields[i]), 1);
+            (void)pool_index_at(place->columns_or_null, POOL_KEY(row->values.fields[i].id), 1);
         }
     }
     for (auto row = reference->twin->unmarked; row != NULL; row = row->next) {
@@ -444,8 +443,7 @@ static bool is_in_each_row(const struct trials *trials,
     bool is = version_is_current(place->example->version);
     for (size_t i = 0; i < ARRAY_COUNT(states); i++) {
         for (auto row = states[i]->unmarked; is && row != NULL; row = row->next) {
-            is = !is_in(place, row) || (has_same_text ? row_has_field(row->values, field, 0)
-                                                      : row_has_id(row->values, field->id, 0));
+            is = !is_in(place, row) || has_field(row, field, has_same_text);
         }
     }
     return is;

@@ -30,7 +30,8 @@ struct unmarked_place {
     bool is_saturated;                  /* further messages have added nothing */
     bool is_own_status;                 /* it has constants, and does not follow the messages */
     bool has_examples; /* so nothing else judges its rows, and all but times and ids is compared */
-    bool is_required;  /* --compare names a field */
+    bool has_exact_counter; /* among its compared fields, under exactly-once; it is no total */
+    bool is_required;       /* --compare names a field */
 };
 
 /* The reference must have its twin and its totals. */
@@ -44,13 +45,9 @@ const struct unmarked_place *unmarked_place_or_null(const struct reference *refe
 const struct decoded_field *unmarked_new_field(const struct unmarked_place *place,
                                                const struct stored_row *row);
 
-/* A field that the row lacks, although each row of the place has it without faults; or NULL. */
-const struct decoded_field *unmarked_lacked_field(const struct unmarked_place *place,
-                                                  const struct stored_row *row);
-
-/* A constant of the place in which the row differs; or NULL. */
-const struct decoded_field *unmarked_changed_constant(const struct unmarked_place *place,
-                                                      const struct stored_row *row);
+/* The first of a place's usual fields that the row lacks, or of its constants whose text it lacks; or NULL. */
+const struct decoded_field *
+unmarked_lacked_field(struct row_values fields, const struct stored_row *row, bool needs_text);
 
 /* Whether a field of an output is compared; the output may be NULL, for any. */
 bool unmarked_compares(const struct reference *reference,

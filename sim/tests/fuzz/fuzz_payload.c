@@ -4,8 +4,8 @@
 #include "scenarios/read/services/service.h"
 #include "sim/judge/decode/names.h"
 #include "sim/judge/decode/row_values.h"
-#include "sim/judge/learn/variants.h"
 #include "sim/tests/fuzz/target.h"
+#include "sim/worker/learning/variants.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {

@@ -7,7 +7,7 @@
 #include "sim/worker/databases/state.h"
 #include "sim/worker/learning/laboratory.h"
 #include "sim/worker/learning/trial.h"
-#include "sim/judge/learn/variants.h"
+#include "sim/worker/learning/variants.h"
 #include "sinks/base/digest.h"
 
 static struct buffer *endpoints_of(const struct learning *learning)

@@ -2,10 +2,10 @@
 
 #include "models/values/json_span.h"
 #include "scenarios/read/workers/markers.h"
-#include "sim/judge/learn/variants.h"
 #include "sim/os/words.h"
 #include "sim/run/reproducer.h"
 #include "sim/worker/learning/trial.h"
+#include "sim/worker/learning/variants.h"
 #include "sim/worker/runs.h"
 #include "sinks/base/digest.h"
 
@@ -15,6 +15,8 @@
 #define SOLO_ROWS           5u
 #define TWIN_ROWS           48u
 #define TWIN_ROWS_REAL_TIME 24u
+#define LONG_ROWS_SINGLY    160u /* these are more than any run of the checklist in real time has */
+#define LONG_ROWS_BATCHED   1400u
 #define MALFORMED_ROWS      24u
 #define SMALL_BATCH         16u
 #define SLOW_BATCHES_MAX    400u
@@ -439,6 +441,16 @@ static struct observed_run *run_aged(const struct learning *learning)
     return observed;
 }
 
+/* A history that was kept without this run has no mark. */
+static struct observed_run *run_long_or_null(const struct learning *learning)
+{
+    struct worker *worker = learning->worker;
+    const uint32_t rows = worker->terms.writes_singly ? LONG_ROWS_SINGLY : LONG_ROWS_BATCHED;
+    const struct shape shape = {rows + 2 * worker->terms.batch_rows, rows / 4, .pace = TRIAL_PACE};
+    return worker_history_mark(&worker->history, SIGHT_LONG_RUN, true) ? run(learning, shape)
+                                                                       : NULL;
+}
+
 static struct observed_run *run_or_null(void *context, struct variation variation)
 {
     struct learning *learning = context;
@@ -481,6 +493,8 @@ static struct observed_run *run_or_null(void *context, struct variation variatio
                    : NULL;
     case EXPERIMENT_MALFORMED:
         return run_with_bad(learning, "serializer");
+    case EXPERIMENT_LONG:
+        return run_long_or_null(learning);
     case EXPERIMENT_NONE:
         break;
     }

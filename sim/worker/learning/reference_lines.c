@@ -119,7 +119,7 @@ static void add_effect(const struct reference *reference,
         }
         if (field->word != 0 || is_unlisted(field->name) || write->is_deletion ||
             (write->rules[i] == FIELD_CUMULATIVE &&
-             totals_have(reference->totals, kind->destination, field->name))) {
+             totals_have(reference->totals, kind->destination, field->name, false))) {
             continue;
         }
         const struct id_link *link = links_find_or_null(write, field->id);
@@ -187,7 +187,7 @@ static struct summary summary_of(struct text_pool *texts,
                      &summary.totals,
                      totals_describe(texts, is_in_sum ? measure->sum_or_null : measure));
         } else if ((measure->kind == MEASURE_VALUES || measure->keeps_growing) &&
-                   !totals_have(reference->totals, destination, measure->field) &&
+                   !totals_have(reference->totals, destination, measure->field, false) &&
                    strcmp(measure->field, FIELD_OF_NAME) != 0 && !is_unlisted(measure->field)) {
             add_name(texts,
                      unmarked_compares(reference, destination, measure->field) ? &summary.unmarked

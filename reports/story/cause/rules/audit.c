@@ -19,6 +19,7 @@ static const enum step_kind steps_of_flaws[AUDIT_FLAW_COUNT] = {
     [AUDIT_FLAW_NOT_DELETED] = STEP_KEY_NOT_DELETED,
     [AUDIT_FLAW_DESTROYED] = STEP_EARLIER_ROW,
     [AUDIT_FLAW_OTHER_ROWS] = STEP_OTHER_ROWS,
+    [AUDIT_FLAW_UNRECOVERED] = STEP_UNRECOVERED,
 };
 
 static bool fails_other_than_poll(const struct traced_run *run, uint32_t at)

@@ -1,7 +1,7 @@
 /* Makes samples and setups with slightly other values, to show which stored fields are computed from them. One
  * character of a value changes, so that it keeps its form: "north" becomes "morth", and 1250 becomes 2250. */
-#ifndef SIM_JUDGE_LEARN_VARIANTS_H
-#define SIM_JUDGE_LEARN_VARIANTS_H
+#ifndef SIM_WORKER_LEARNING_VARIANTS_H
+#define SIM_WORKER_LEARNING_VARIANTS_H
 
 #include "sim/judge/learn/experiments.h"
 #include "sim/os/text.h"

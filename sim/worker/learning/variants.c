@@ -1,4 +1,4 @@
-#include "sim/judge/learn/variants.h"
+#include "sim/worker/learning/variants.h"
 
 #include "scenarios/read/workers/markers.h"
 #include "sim/os/words.h"
