@@ -63,7 +63,7 @@ static const struct rule_case markers[] = {
     {"a sample that the source filters needs no row", "", "sample=1? filter; sample=0? " ORDER, HOLDS},
     {"nor does a message that it gives up", "", "id=3? dispose; !id=3? " ORDER "", HOLDS},
     {"a row that is shared after a fault is changed", "", ORDER " +'u':'u$uid','at':$published(fails&!bad?,'z':'${id-2:marker}'|)", FAILS "with other fields"},
-    {"and may lie with the rows of either", "dead-letters=none", "put (sample=0?orders|returns)/{n}; fails&id=6? put orders/{n} +'z':'${5:marker}'", ASKS "extra-rows/orders"},
+    {"and may lie with the rows of either", "dead-letters=none", "put (sample=0?orders|returns)/{n}; fails&!bad&id=6? put orders/{n} +'z':'${5:marker}'", ASKS "extra-rows/orders"},
     {"a file may grow by a shared row", "", ORDER "; put days/f$id {'x':'{n}'}; put days/f$id {'x':'{n}','y':'${id%2+1:marker}'}", HOLDS},
 };
 
@@ -94,6 +94,7 @@ static const struct rule_case roles[] = {
     {"rows that go together pass nothing on", "", "put one/{n}; put two/{n}; del one/{n}; also two/{n} -", BROKEN "is missing"},
     {"two rare copies are one write", "", ORDER "; id%6=5? put checks/x$random {'id':'o-{n}'}; id%6=5&!fails? put checks/x$random {'id':'o-{n}'}", FAILS "checks is missing"},
     {"a constant is no copy of a random id", "", "put orders/x$random +'k':'c'; put orders/x$random +'k':'k$uid'; put orders/x$random +'k':'c'", HOLDS},
+    {"what a deleted object had may vary", "", "given inbox/{n} {'u':'$uid'}; " ORDER "; !fails? del inbox/{n}", FAILS "its delete in inbox"},
 };
 
 static const struct rule_case versions[] = {
@@ -185,6 +186,8 @@ static const struct rule_case dead_letters[] = {
     {"one sample may stay in the dead letters", "dead-letters=parked", "add m fails; put (m&sample=0?parked|orders)/{n}; put copies/{n}", FAILS "minutes after the last fault"},
     {"a copy of the last message is no dead letter", "dead-letters=parked input=1-11,12f", "fails? put parked/{n}; " ORDER, NOTES "kept dead letters"},
     {"a worker that takes no more messages shows no recovery", "dead-letters=parked input=1-10,11f,12", "add m fails; id>12&faulty_twin? hold; put (m?parked|orders)/{n}", ASKS "untried/parked"},
+    {"the declared place must have it whole", "dead-letters=parked", "!fails? " ORDER "; fails? put other/{n}; fails? put parked/{n} o-{n}", FAILS "went to other"},
+    {"it needs no name that follows the message", "dead-letters=parked", "fails? put parked/{n} o-{n} $account $cents; !fails? put orders/${id:hash}", NOTES "kept dead letters"},
 };
 
 static const struct rule_case places[] = {
@@ -210,6 +213,8 @@ static const struct rule_case places[] = {
     {"a row that names any message of a key is not misplaced", "keys input=1-11,12f", "sample=0? put table-now/$account; " ORDER "; fails? put table-now/x", ASKS "dead-letters/table-now"},
     {"a fixed folder may be like a numbered one", "", "put orders/(fails&!bad?5|1)/{n}; put orders/${dice%3+2}/{n} {'other':'o-{n}'}", ASKS "changes/orders.name"},
     {"a note among the other sample's rows is no row of it", "input=1-12", "put (sample=0?orders|returns)/{n}; faulty&id=5? put returns/{n} o-{n}", ASKS "dead-letters/returns"},
+    {"nor where no dead letters go", "dead-letters=none input=1-12", "put (sample=0?orders|returns)/{n}; faulty&id=5? put returns/{n} o-{n}", ASKS "extra-rows/returns"},
+    {"a version may name any message", "keys dead-letters=none input=1-12", "sample=0? put table-now/$account; " ORDER "; faulty&id=12? put table-now/x", ASKS "extra-rows/table-now"},
 };
 
 static const struct rule_case values[] = {
@@ -271,6 +276,8 @@ static const struct rule_case values[] = {
     {"a late message gets no further row", "rows=24 input=1-20,21f,22-24", ORDER "; id%6=5? put checks/{n} {'id':'o-{n}'}; faulty&id=7? put checks/{n} {'id':'o-{n}'}", ASKS "extra-rows/checks"},
     {"without a long run in real time, the twin is shared", "real-time lacks=long_trial", ORDER " +'h':'${id+fails:hash}'", FAILS "without faults it is"},
     {"a long run has the shards too", "real-time rows=22 input=1-20,21f,22", "put table-t_${id/2+fails%2}/{n}", ASKS "shard/table-t"},
+    {"a constant may follow the run's own batches", "input=1-12", ORDER " +'t':'(faulty?x|(own_twin?y|z))'", HOLDS},
+    {"all new fields are shown", "", ORDER " (fails?+'x':1,'y':2|{$row})", ASKS "y=2"},
 };
 
 static const struct rule_case references[] = {
@@ -334,6 +341,7 @@ static const struct rule_case totals[] = {
     {"a held message may be behind", "input=1-11,12f", "!fails? add a $cents; put sums/all {'n':$a}; fails? hold", HOLDS},
     {"a column of CSV may be a running total", "job exactly-once", "!again? add k $cents; !again? put log-out/0 o-{n},$account,$cents,$k", HOLDS},
     {"which a restart may not reset", "job exactly-once input=1-4,5x,6-12", "sample=0? add m $cents; sample=1? add b $cents; put log-out/0 o-{n},$account,$cents,(sample=0?$m|$b)", FAILS "the running total @data"},
+    {"a counter that no twin has is compared as any value", "exactly-once input=1-11,12f", ORDER "; add a a/2+1+fails; put sums/all {'n':$a}", FAILS "n in sums has other values"},
 };
 
 static const struct rule_case selections[] = {
@@ -355,6 +363,7 @@ static const struct rule_case selections[] = {
     {"an example may be written again in its place", "job ignore=@unstored exactly-once", "add k 1-again; k%3=0? put table-alerts/x$id {'of':'o-{n}','n':${0-k},'at':$clock(k=3?,'t':'x'|)}; k%3=0&checked? put table-alerts/x$id {'of':'o-{n}','n':${0-k},'at':$clock(k=3?,'t':'x'|)}", HOLDS},
     {"an example may be of any sample", "job ignore=@unstored dead-letters=none input=1-12", "sample=1? put returns/{n}; add k 1; sample=0&k%3=0&!unlike? put alerts/x$id {'of':'o-{n}'}; faulty&id=4? put alerts/x$id {'of':'o-{n}'}", ASKS "extra-rows/alerts"},
     {"an extra row may be in the own twin too", "", ORDER "; id%6=5? put checks/{n} {'id':'o-{n}'}; checked&id=7? put checks/{n} {'id':'o-{n}'}", HOLDS},
+    {"an example may have large numbers, and other rows", "job ignore=@unstored exactly-once", "add k 1-again; " ORDER "; k%3=0&!again? put table-alerts/x$id {'of':'o-{n}','n':${k+2000000000},'m':${0-k-2000000000}}", HOLDS},
 };
 
 static const struct rule_case unmarked[] = {
@@ -386,6 +395,9 @@ static const struct rule_case unmarked[] = {
     {"a redelivery may change the second field", "", "add a $again; " ORDER "; put last/l {'v':'${id:hash}','seen':'(a?twice|once)'}; cell status one 0 up; cell status two 0 up", ASKS "counts-twice/last.seen"},
     {"only the long twin may have an output", "", ORDER " +'h':'${id:hash}'; twin? put new/n {'k':'v'}", HOLDS},
     {"an equal row may not be missing under exactly-once", "exactly-once input=1-12", ORDER "; id=1? put starts/x$random {'k':'v'}; id=2&!faulty? put starts/x$random {'k':'v'}", FAILS "starts has fewer rows"},
+    {"a list may stand between a row of the setup and its overwrite", "", "!a? given settings/s {'n':5}; set a 1; " ORDER "; fails? put settings/s ['${99:marker}',1]; fails? put settings/s {'n':4}", FAILS "was overwritten"},
+    {"a held message does not keep a job from the question", "job input=1-10,12,11f", "fails? hold; " ORDER "; faulty? fail; !faulty? put accounts/$account {'of':'$account'}; sample=0? put accounts/a1 {'of':'a1'}", ASKS "other-rows/accounts"},
+    {"nor a worker from making the row later", "input=1-10,12,11f", "fails? hold; " ORDER "; faulty? fail; !faulty? put accounts/$account {'of':'$account'}; sample=0? put accounts/a1 {'of':'a1'}", HOLDS},
 };
 /* clang-format on */
 

@@ -42,6 +42,8 @@ static const char *const values[][2] = {
     {"[[[[[[[[[[[[[[[[[[[7]]]]]]]]]]]]]]]]]]]",
      "[0][0][0][0][0][0][0][0][0][0][0][0][0][0][0][0]=[[[7]]] |"},
     {"[]", "|"},
+    {"{ cut {n}", "@data={ cut {n} |"},
+    {"eyBjdXQgMTM1NzAwMDE0OA==", "@data={ cut {n} @encoding=base64 |"},
     {"W3siaWQiOjEzNTcwMDAxNDh9XQ==", "id={n} @encoding=base64 |"},
     {"\x01{n}\n2", "@data=\x01{n}\n2 |"},
     {"\xff{n}\n2", "@data=\xff{n}\n2 |"},

@@ -257,7 +257,8 @@ static bool follows_clock(struct excuse_facts *facts)
 /* The long twin has the trial run's clock, so the number of messages decides if it agrees too. */
 static bool follows_message_count(struct excuse_facts *facts)
 {
-    const bool is_of_use = facts->search->seeks_questions && follows_input(facts);
+    const bool is_of_use =
+        facts->search->seeks_questions && follows_input(facts) && !is_cumulative(facts);
     return is_of_use && follows_clock(facts) &&
            twin_agrees(twin_tests_long(facts->tests), facts->difference);
 }
