@@ -94,8 +94,18 @@ nanos cloudtasks_wall(const struct cloudtasks *state)
     return clock_wall(&world->nodes[state->env.node].clock, world_now(world));
 }
 
+static bool is_of_taken_task(struct cloudtasks *state, const struct model_effect *effect)
+{
+    const struct task *task =
+        effect->generation == 0 ? NULL : cloudtasks_task_find(state, effect->resource);
+    return task != NULL && task->is_taken;
+}
+
 void cloudtasks_note(struct cloudtasks *state, const struct model_effect *effect)
 {
+    if (UNLIKELY(state->take_or_null != NULL) && is_of_taken_task(state, effect)) {
+        return;
+    }
     const uint64_t what = (uint64_t)effect->kind << 8 | effect->code;
     const uint64_t whom = (uint64_t)effect->resource << 32 | effect->generation;
     state->digest = digest_fold(state->digest, whom + what * UINT64_C(0xd6e8feb86659fd93));

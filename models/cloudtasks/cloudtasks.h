@@ -4,6 +4,8 @@
 
 #include "sim/core/model.h"
 
+struct cloudtasks_task;
+
 /* Reader classes: whose eyes a WORLD_VISIBLE entry is about. What the first class sees is told by
  * WORLD_CREATED. */
 enum cloudtasks_reader {
@@ -14,6 +16,27 @@ enum cloudtasks_reader {
 };
 
 extern const struct model_type cloudtasks_model;
+
+/* A task that a real handler has taken. Its name may later belong to another. */
+struct cloudtasks_ticket {
+    uint32_t resource;
+    uint32_t generation;
+};
+
+struct cloudtasks_offer {
+    const struct cloudtasks_task *task; /* borrowed */
+    struct cloudtasks_ticket ticket;
+    nanos delay; /* until it is due */
+};
+
+/* Offer each new task to a real handler. The model does not dispatch or journal one that is taken, but keeps it
+ * and its name until cloudtasks_finish. */
+typedef bool cloudtasks_taker(void *context, const struct cloudtasks_offer *offer);
+void cloudtasks_set_handler(const struct service *service, cloudtasks_taker *take, void *context);
+
+/* False once it is finished, deleted or purged. */
+bool cloudtasks_is_live(const struct service *service, struct cloudtasks_ticket ticket);
+void cloudtasks_finish(const struct service *service, struct cloudtasks_ticket ticket);
 
 /* In a world that keeps envelopes, the value of a task is this and then the encoded task. */
 #define CLOUDTASKS_ENVELOPE                                                                        \

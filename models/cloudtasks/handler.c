@@ -121,6 +121,10 @@ void cloudtasks_dispatch_ttl_changed(struct cloudtasks *state, struct queue *que
 void cloudtasks_dispatch_start(struct cloudtasks *state, struct task *task)
 {
     CHECK(task->state == TASK_HELD);
+    if (UNLIKELY(task->is_taken)) {
+        task->state = TASK_RUNNING;
+        return;
+    }
     const nanos due = nanos_sub(task->due_wall, task->created_wall);
     const nanos wait = nanos_add(due, cloudtasks_option(state, OPTION_DISPATCH_LATENCY));
     const nanos ttl = task->queue->task_ttl;
@@ -389,4 +393,28 @@ void cloudtasks_dispatch_once_more(struct cloudtasks *state, struct task *task)
 {
     CHECK(task->state == TASK_REMEMBERED || task->state == TASK_ABSENT);
     arm(state, task, EVENT_DUPLICATE, cloudtasks_option(state, OPTION_DISPATCH_LATENCY));
+}
+
+/* --- a real handler --------------------------------------------------------------------------- */
+
+void cloudtasks_set_handler(const struct service *service, cloudtasks_taker *take, void *context)
+{
+    struct cloudtasks *state = service->state;
+    state->take_or_null = take;
+    state->taker_context = context;
+}
+
+bool cloudtasks_is_live(const struct service *service, struct cloudtasks_ticket ticket)
+{
+    const struct task *task = cloudtasks_task_find(service->state, ticket.resource);
+    CHECK(task != NULL);
+    return task->generation == ticket.generation && task_is_live(task);
+}
+
+void cloudtasks_finish(const struct service *service, struct cloudtasks_ticket ticket)
+{
+    if (cloudtasks_is_live(service, ticket)) {
+        struct task *task = cloudtasks_task_find(service->state, ticket.resource);
+        cloudtasks_dispatch_end(service->state, task, CAUSE_EXECUTED, NULL);
+    }
 }

@@ -326,6 +326,11 @@ void cloudtasks_task_create(struct cloudtasks *state,
     if (UNLIKELY((state->rules & RULE_BIT(RULE_WHOLE)) != 0)) {
         task->whole_or_null = keep_whole(state, asked);
     }
+    if (UNLIKELY(state->take_or_null != NULL) && !queue->paused && !queue->has_target) {
+        const struct cloudtasks_offer offer = {
+            asked, {resource, generation}, nanos_sub(task->due_wall, wall)};
+        task->is_taken = state->take_or_null(state->taker_context, &offer);
+    }
     list_push_back(&queue->tasks, &task->link);
     cloudtasks_note(state,
                     &(struct model_effect){.kind = WORLD_CREATED,

@@ -127,6 +127,7 @@ struct task {
     bool last;            /* RUNNING: the attempt failed, and was the last */
     bool was_delivered;   /* a handler has done its work */
     bool in_ledger;       /* the handler's ledger has the name; outlives the task */
+    bool is_taken; /* by a real handler; it is RUNNING, without a timer, until that is done */
     uint32_t attempts;
     uint32_t responses; /* of the handler, the one at response_at included */
     nanos response_at;
@@ -236,6 +237,8 @@ struct cloudtasks_batch_room {
 struct cloudtasks {
     struct model_env env;
     lane lane;
+    cloudtasks_taker *take_or_null;
+    void *taker_context;
     struct model_scratch queue_list; /* holds the last response of ListQueues */
     struct arena_array named;        /* struct named by resource */
     struct queue **queues;           /* in order of their first creation */

@@ -4,6 +4,7 @@
 #include "sim/os/offline.h"
 #include "sim/os/port_map.h"
 #include "sim/worker/instance.h"
+#include "sim/worker/own_tasks.h"
 #include "sim/worker/push_request.h"
 
 #include <inttypes.h>
@@ -216,6 +217,7 @@ static void attach(struct push *push, struct receiver *receiver, nanos now)
                                             .name = bytes_of_text(url),
                                             .context = &push->queue,
                                             .produce = push_queue_produce});
+    own_tasks_attach(&push->queue, push->port);
     text_pool_fini(&texts);
 }
 

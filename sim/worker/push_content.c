@@ -111,7 +111,8 @@ static void add_task_headers(const struct draft *draft)
     add_declared_headers(draft, true);
     add_attributes(draft);
     add_declared_headers(draft, false);
-    add_header(draft, task_header(draft, "TaskName"), draft->id);
+    add_header(
+        draft, task_header(draft, "TaskName"), task->own.id != NULL ? task->own.id : draft->id);
     if (is_for_app_engine && task->data.size > 0) {
         add_header(draft, "Content-Type", "application/octet-stream");
     } else if (!draft->settings->queue.has_request) {
@@ -280,11 +281,12 @@ void push_content_write(struct push_content content, struct buffer *request)
     struct bytes body = content.message->event.type_or_null != NULL ? content.message->event.data
                         : is_wrapped                                ? wrapped_body(&draft)
                                                                     : content.message->data;
-    body.size = words_contain("POST PUT PATCH", bytes_of_text(settings->method)) ? body.size : 0;
-    buffer_append(
-        request,
-        bytes_of_text(text_format(
-            &texts, "%s %s HTTP/1.1\r\n", settings->method, filled(&draft, settings->url.target))));
+    const struct push_own_task *own = &content.message->own;
+    const char *method = own->id != NULL ? own->method : settings->method;
+    const char *target = own->id != NULL ? own->target : filled(&draft, settings->url.target);
+    body.size = words_contain("POST PUT PATCH", bytes_of_text(method)) ? body.size : 0;
+    buffer_append(request,
+                  bytes_of_text(text_format(&texts, "%s %s HTTP/1.1\r\n", method, target)));
     add_header(&draft,
                "Host",
                settings->url.host[0] != '\0' ? settings->url.authority

@@ -130,6 +130,27 @@ void push_queue_produce(void *context, record_id id, const struct sink_record *r
     }
 }
 
+void push_queue_add_own(struct push_queue *queue, struct push_message task, nanos delay)
+{
+    const bool is_cut = queue->is_in_real_time && delay > BACKOFF_MAX_REAL_TIME;
+    task.number = BUFFER_COUNT(&queue->messages, struct push_message) + 1;
+    task.due = task.published_at =
+        world_now(queue->world) + (is_cut ? BACKOFF_MAX_REAL_TIME : delay);
+    *BUFFER_ADD(&queue->messages, struct push_message) = task;
+    enqueue(queue, numbered(queue, task.number));
+    queue->has_own = true;
+    feed_expect_redelivery(feed_of(queue->world), task.due);
+}
+
+uint32_t push_queue_count_own(const struct push_queue *queue, record_id id)
+{
+    uint32_t count = 0;
+    for (uint32_t i = 1; i <= BUFFER_COUNT(&queue->messages, struct push_message); i++) {
+        count += numbered(queue, i)->id == id && numbered(queue, i)->own.id != NULL;
+    }
+    return count;
+}
+
 static nanos dispatch_interval(const struct push_queue *queue)
 {
     return queue->is_in_real_time ? 0 : queue->settings->queue.interval;
@@ -190,13 +211,31 @@ bool push_queue_is_success(const struct push_queue *queue, uint32_t status)
                : status == 102 || (status >= 200 && status <= 202) || status == 204;
 }
 
+/* Whether a task of the handler's own, or the message that has created it, is still to be done. */
+static bool is_continued(const struct push_queue *queue, const struct push_message *done)
+{
+    bool is = false;
+    for (uint32_t i = 1; queue->has_own && i <= BUFFER_COUNT(&queue->messages, struct push_message);
+         i++) {
+        const struct push_message *other = numbered(queue, i);
+        is |= other->id == done->id && !other->is_released &&
+              (other->own.id != NULL || done->own.id != NULL);
+    }
+    return is;
+}
+
 static void release(struct push_queue *queue,
                     struct feed_reader reader,
                     struct push_message *message,
                     enum feed_release how)
 {
     message->is_released = true;
-    feed_release(feed_of(queue->world), reader, message->id, how);
+    if (message->own.id != NULL) {
+        cloudtasks_finish(queue->model_or_null, message->own.ticket);
+    }
+    if (!is_continued(queue, message)) {
+        feed_release(feed_of(queue->world), reader, message->id, how);
+    }
     if (message->next_of_key != 0) {
         enqueue(queue, numbered(queue, message->next_of_key));
     }
@@ -263,6 +302,12 @@ static void fail(struct push_queue *queue,
 bool push_queue_draw_refusal(struct push_queue *queue, struct feed_reader reader, nanos now)
 {
     struct push_message *message = waiting_at(queue, 0);
+    if (message->own.id != NULL && !message->is_released &&
+        !cloudtasks_is_live(queue->model_or_null, message->own.ticket)) {
+        dequeue_first(queue);
+        release(queue, reader, message, FEED_RESPONDED);
+        return true;
+    }
     const struct failure *failure =
         message->open_count > 0 || message->is_released || queue->settings->is_sent_once
             ? NULL

@@ -6,6 +6,7 @@
 #ifndef SIM_WORKER_PUSH_QUEUE_H
 #define SIM_WORKER_PUSH_QUEUE_H
 
+#include "models/cloudtasks/cloudtasks.h"
 #include "scenarios/read/workers/descriptions/described.h"
 #include "sim/core/engine/feed.h"
 #include "sim/os/buffer.h"
@@ -15,6 +16,14 @@
 
 #define PUSH_TIMED_OUT 2u /* as a status: the request passed its deadline */
 
+/* See own_tasks.h. */
+struct push_own_task {
+    struct cloudtasks_ticket ticket;
+    const char *id; /* NULL: the message is of the input */
+    const char *method;
+    const char *target;
+};
+
 struct push_message {
     /* read */
     uint32_t number; /* from 1; a record that is published twice has two */
@@ -22,6 +31,7 @@ struct push_message {
     struct bytes data;
     struct feed_envelope envelope;
     struct push_event event;
+    struct push_own_task own;
     nanos published_at;
     nanos publish_time; /* as its envelope has it, since 1970 */
     uint32_t uncounted; /* failures that its number of attempts leaves out */
@@ -50,6 +60,9 @@ struct push_queue {
         event; /* what all messages share; without a type, they are no such events */
     bool is_in_real_time;
     struct feed_reader reader; /* in whose name a filtered message is released */
+    /* set by own_tasks_attach */
+    const struct service *model_or_null;
+    uint16_t port;
     /* read */
     uint32_t dead_letter_count;
     /* private */
@@ -59,6 +72,7 @@ struct push_queue {
     struct text_pool texts;
     nanos last_publish_time;
     uint32_t open_count;
+    bool has_own;
     nanos bucket_full_at; /* of the rate limit */
 };
 
@@ -67,10 +81,15 @@ void push_queue_fini(struct push_queue *queue);
 /* The `produce` of a feed_source whose context is the queue. */
 void push_queue_produce(void *context, record_id id, const struct sink_record *record);
 
+/* Add a task of the handler's own, from its id, data, envelope and `own`. And count those of a message. */
+void push_queue_add_own(struct push_queue *queue, struct push_message task, nanos delay);
+uint32_t push_queue_count_own(const struct push_queue *queue, record_id id);
+
 /* The message that is sent next, and when. NULL if there is none before a request ends. */
 const struct push_message *push_queue_first(const struct push_queue *queue, nanos *due);
 
-/* Draw whether the platform refuses that message before a handler runs, which uses an attempt. */
+/* Draw whether the platform refuses that message before a handler runs, which uses an attempt. It is also true
+ * for a task that the handler has deleted meanwhile. */
 bool push_queue_draw_refusal(struct push_queue *queue, struct feed_reader reader, nanos now);
 
 /* That message was sent. */
