@@ -117,6 +117,18 @@ static void describe_topic(struct kafka *kafka, struct bytes name, struct kafka_
     }
 }
 
+struct bytes kafka_topic_with_id(const struct service *service, uint64_t id)
+{
+    const struct kafka *kafka = service->state;
+    for (uint32_t i = 0; i < kafka->topics.count; i++) {
+        const struct bytes name = ((const struct kafka_topic *)kafka->topics.items[i])->name;
+        if (kafka_topic_id(name) == id) {
+            return name;
+        }
+    }
+    return (struct bytes){0};
+}
+
 enum broker_error kafka_metadata(struct kafka *kafka, const void *payload)
 {
     const struct kafka_metadata_request *request = payload;

@@ -57,6 +57,9 @@ struct kafka_topic_state *kafka_topic_state(struct kafka *kafka, struct bytes to
 /* Topics exist from their first use. Fails for a name that is not legal or a partition too many. */
 enum broker_error kafka_find_partition(struct kafka *kafka, struct bytes topic, uint32_t index);
 
+/* The name of the topic with this kafka_topic_id; its data is NULL if there is none. */
+struct bytes kafka_topic_with_id(const struct service *service, uint64_t id);
+
 /* KP-13. */
 bool kafka_lacks_leader(struct kafka *kafka, struct bytes topic, uint32_t index);
 

@@ -312,6 +312,7 @@ static struct kafka_listener kafka_listener_at(const struct calls *calls, uint64
         calls->world_or_null == NULL ? NULL : model_of(calls->world_or_null, &kafka_service);
     return (struct kafka_listener){address,
                                    calls->kafka_clusters_or_null,
+                                   broker,
                                    broker != NULL &&
                                        ((const struct cluster *)broker->state)->has_version_2};
 }

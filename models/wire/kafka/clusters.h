@@ -15,10 +15,13 @@ struct kafka_clusters {
     struct buffer owners; /* private */
 };
 
+struct service;
+
 /* Where a connection came in. */
 struct kafka_listener {
     uint64_t address;                        /* of IPv4, shifted left by 16, and the port */
     struct kafka_clusters *clusters_or_null; /* NULL: there is only one */
+    const struct service *model_or_null;     /* which knows the ids of its topics */
     bool offers_transactions_2;              /* in ApiVersions */
 };
 

@@ -18,6 +18,7 @@ struct kafka_request {
     struct port_texts keys;      /* that the response repeats, such as those of FindCoordinator */
     struct bytes sasl;           /* a mechanism, or a message of one */
     bool is_transactional;
+    bool has_topic_ids;                       /* in place of the names before partitions */
     const struct port_method *method_or_null; /* if this version has another than its API */
     const char *unserved_or_null;             /* what it asks for that the model lacks */
 };
@@ -32,6 +33,7 @@ struct kafka_response {
     struct port_list results;    /* struct kafka_result: the payload's, or each with the error */
     struct port_texts keys;      /* the request's, like the next */
     struct bytes sasl;
+    bool has_topic_ids;
     bool has_tags; /* the writer of the body has added them */
 };
 

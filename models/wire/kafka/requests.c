@@ -1,4 +1,5 @@
 /* Reads the bodies of requests. */
+#include "models/kafka/kafka_reads.h"
 #include "models/wire/kafka/batch.h"
 #include "models/wire/kafka/messages.h"
 #include "models/wire/served.h"
@@ -33,6 +34,23 @@ static struct bytes read_topic(struct kafka_request *request)
         request->reader.memory->scratch, request->listener, kafka_read_string(&request->reader));
 }
 
+/* See kafka_topic_id. */
+static uint64_t read_topic_id(struct kafka_request *request)
+{
+    skip(request, sizeof(uint64_t));
+    return (uint64_t)kafka_read_i64(&request->reader);
+}
+
+/* An unknown id ends the connection, after which the client asks for metadata again. */
+static struct bytes read_topic_by_id(struct kafka_request *request)
+{
+    const uint64_t id = read_topic_id(request);
+    const struct service *model = request->listener.model_or_null;
+    const struct bytes name = model == NULL ? (struct bytes){0} : kafka_topic_with_id(model, id);
+    request->reader.bytes.failed |= name.data == NULL;
+    return name;
+}
+
 /* Reads what follows a partition's index. */
 typedef void
 partition_reader(void *context, struct kafka_request *request, struct kafka_partition *partition);
@@ -44,7 +62,8 @@ read_partitions(struct kafka_request *request, void *context, partition_reader *
     struct kafka_reader *reader = &request->reader;
     struct buffer partitions = {0};
     for (uint32_t topics = kafka_read_count(reader); topics > 0; topics--) {
-        const struct bytes topic = read_topic(request);
+        const struct bytes topic =
+            (request->has_topic_ids ? read_topic_by_id : read_topic)(request);
         request->topic = partitions.size == 0 ? topic : request->topic;
         for (uint32_t count = kafka_read_count(reader); count > 0; count--) {
             struct kafka_partition *partition = NEW(request, struct kafka_partition);
@@ -117,11 +136,12 @@ const void *kafka_read_fetch(struct kafka_request *request)
     fetch->max_bytes = kafka_read_i32(&request->reader);
     fetch->read_committed = byte_reader_u8(&request->reader.bytes) != 0;
     skip(request, request->version >= 7 ? 8 : 0); /* session */
+    request->has_topic_ids = request->version >= 13;
     fetch->partitions = read_partitions(request, NULL, read_fetch_position);
     struct kafka_reader *reader = &request->reader;
     for (uint32_t forgotten = request->version >= 7 ? kafka_read_count(reader) : 0; forgotten > 0;
          forgotten--) {
-        (void)kafka_read_string(reader);
+        (void)(request->has_topic_ids ? read_topic_by_id : read_topic)(request);
         skip(request, (size_t)kafka_read_count(reader) * 4);
         kafka_skip_tags(reader);
     }
@@ -144,13 +164,6 @@ const void *kafka_read_list_offsets(struct kafka_request *request)
     list->read_committed = request->version >= 2 && byte_reader_u8(&request->reader.bytes) != 0;
     list->partitions = read_partitions(request, NULL, read_timestamp);
     return list;
-}
-
-/* See kafka_topic_id. */
-static uint64_t read_topic_id(struct kafka_request *request)
-{
-    skip(request, sizeof(uint64_t));
-    return (uint64_t)kafka_read_i64(&request->reader);
 }
 
 const void *kafka_read_metadata(struct kafka_request *request)
@@ -322,6 +335,8 @@ const void *kafka_read_join_group(struct kafka_request *request)
 const void *kafka_read_sync_group(struct kafka_request *request)
 {
     struct kafka_group_request *sync = read_member(request, 3);
+    request->keys =
+        read_strings(request, request->version >= 5 ? 2 : 0); /* the protocol's type and name */
     sync->entries = read_group_entries(request);
     return sync;
 }

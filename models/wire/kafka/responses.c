@@ -58,6 +58,12 @@ static void put_topic(struct kafka_response *response, struct bytes name)
     kafka_write_string(&response->writer, own.data != NULL ? own : name);
 }
 
+static void put_topic_id(struct kafka_response *response, struct bytes name, bool exists)
+{
+    put(response, exists ? TOPIC_ID_PREFIX : 0, 8);
+    put(response, exists ? (int64_t)kafka_topic_id(name) : 0, 8);
+}
+
 /* An array of topics, each with an array of partitions. `write` adds what follows an index. */
 static void write_partitions(struct kafka_response *response,
                              void (*write)(struct kafka_response *, const struct kafka_result *))
@@ -71,7 +77,12 @@ static void write_partitions(struct kafka_response *response,
     kafka_write_count(writer, topics);
     for (uint32_t i = 0; i < results.count;) {
         const uint32_t end = end_of_topic(results, i);
-        put_topic(response, ((const struct kafka_result *)results.items[i])->topic);
+        const struct bytes topic = ((const struct kafka_result *)results.items[i])->topic;
+        if (response->has_topic_ids) {
+            put_topic_id(response, topic, true);
+        } else {
+            put_topic(response, topic);
+        }
         kafka_write_count(writer, end - i);
         for (; i < end; i++) {
             const struct kafka_result *result = results.items[i];
@@ -129,6 +140,7 @@ void kafka_write_fetch(struct kafka_response *response)
     put_throttle_since(response, 0);
     put_since(response, 7, BROKER_NONE, 2);
     put_since(response, 7, 0, 4); /* no session */
+    response->has_topic_ids = response->version >= 13;
     write_partitions(response, write_fetched);
 }
 
@@ -159,12 +171,6 @@ static void write_broker(struct kafka_response *response)
     put(response, BROKER_ID, 4);
     kafka_write_string(&response->writer, bytes_of_text(name));
     put(response, (int64_t)(response->listener.address & 0xffff), 4);
-}
-
-static void put_topic_id(struct kafka_response *response, struct bytes name, bool exists)
-{
-    put(response, exists ? TOPIC_ID_PREFIX : 0, 8);
-    put(response, exists ? (int64_t)kafka_topic_id(name) : 0, 8);
 }
 
 static void write_topic(struct kafka_response *response, const struct kafka_topic *topic)
@@ -462,6 +468,9 @@ void kafka_write_leave_group(struct kafka_response *response)
 void kafka_write_sync_group(struct kafka_response *response)
 {
     kafka_write_heartbeat(response);
+    for (uint32_t i = 0; i < response->keys.count; i++) {
+        put_nullable(response, response->keys.items[i]);
+    }
     put_bytes(response, group_of(response)->assignment);
 }
 
