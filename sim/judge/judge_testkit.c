@@ -175,7 +175,7 @@ struct step {
 /* The steps of bench_worker.input. The last has the id 0. */
 static struct step *steps_of(struct text_pool *pool, const char *input)
 {
-    struct step *steps = text_memory(pool, 2 * LONG_ROWS, sizeof(*steps));
+    struct step *steps = text_memory(pool, (size_t)2 * LONG_ROWS, sizeof(*steps));
     uint32_t count = 0;
     for (struct bytes rest = bytes_of_text(input); rest.size > 0;) {
         char *end = text_copy(pool, words_split(&rest, ','));
@@ -277,7 +277,7 @@ deliver(const struct trial *trial, struct bench *bench, struct variation variati
     bench->published = bench->clock - (variation.kind == EXPERIMENT_AGED ? 5000 + 1370 * id : 3);
     message->times_ms[MESSAGE_PUBLISHED] = (int64_t)bench->published;
     message->times_ms[MESSAGE_STAMPED] =
-        trial->worker->has_stamps ? (int64_t)(bench->published - id % 3 * 100) : 0;
+        trial->worker->has_stamps ? (int64_t)(bench->published - UINT64_C(100) * (id % 3)) : 0;
     /* A worker may have fetched it with an earlier one. */
     if (message->deliveries == 0 || bench->is_again) {
         bench_see_delivery(bench, id);

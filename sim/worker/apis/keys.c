@@ -92,11 +92,14 @@ void api_keys_see(struct api_keys *keys, const struct api_keyed_call *call, stru
     }
 }
 
+static size_t count_of(const struct api_keys *keys, uint32_t run)
+{
+    return BUFFER_COUNT(&keys->runs[run], struct sighting);
+}
+
 static const struct sighting *at(const struct api_keys *keys, uint32_t run, uint32_t index)
 {
-    const struct buffer *all = &keys->runs[run];
-    return index < BUFFER_COUNT(all, struct sighting) ? BUFFER_AT(all, struct sighting, index)
-                                                      : NULL;
+    return BUFFER_AT(&keys->runs[run], struct sighting, index);
 }
 
 static bool is_alike(const struct sighting *one, const struct sighting *other)
@@ -115,7 +118,7 @@ weigh_call(const struct api_keys *keys, const struct sighting *call, struct evid
 {
     bool has_message = false;
     bool has_value = false;
-    for (uint32_t i = 0; at(keys, 1, i) != NULL; i++) {
+    for (uint32_t i = 0; i < count_of(keys, 1); i++) {
         const struct sighting *again = at(keys, 1, i);
         if (call->message != 0 && again->message == call->message && is_alike(again, call)) {
             has_message = true;
@@ -124,7 +127,7 @@ weigh_call(const struct api_keys *keys, const struct sighting *call, struct evid
     }
     sum->same += has_value;
     sum->other += has_message && !has_value;
-    for (uint32_t i = 0; at(keys, 0, i) != NULL; i++) {
+    for (uint32_t i = 0; i < count_of(keys, 0); i++) {
         const struct sighting *other = at(keys, 0, i);
         sum->is_shared |=
             other->value == call->value && other->row != call->row && is_alike(other, call);
@@ -134,7 +137,7 @@ weigh_call(const struct api_keys *keys, const struct sighting *call, struct evid
 static struct evidence evidence_of(const struct api_keys *keys, const struct sighting *candidate)
 {
     struct evidence sum = {0};
-    for (uint32_t i = 0; at(keys, 0, i) != NULL; i++) {
+    for (uint32_t i = 0; i < count_of(keys, 0); i++) {
         if (is_alike(at(keys, 0, i), candidate)) {
             weigh_call(keys, at(keys, 0, i), &sum);
         }
@@ -155,7 +158,7 @@ static bool is_first(const struct api_keys *keys, uint32_t index)
 const char *api_keys_conclude(struct api_keys *keys)
 {
     keys->found_or_null = "";
-    for (uint32_t i = 0; at(keys, 0, i) != NULL; i++) {
+    for (uint32_t i = 0; i < count_of(keys, 0); i++) {
         const struct sighting *candidate = at(keys, 0, i);
         const struct bytes table = bytes_of_text(candidate->table);
         if (!is_first(keys, i) || api_keys_of(keys, &keys->texts, table).name_or_null != NULL) {
