@@ -9,7 +9,7 @@ release debug: $(FUZZER)
 
 build/hosts/sinkproof-fuzzer: sim/guest/fuzzer/main.c sim/guest/fuzzer/protocol.h build/release/flags | build/hosts/.
 	$(say) LINK $@
-	$(quiet)$(call compile,release,$<) $(WITHOUT_FOLDER) -D_POSIX_C_SOURCE=200809L -pthread $< $(LIBFUZZER) \
+	$(quiet)$(call compile,release,$<) $(WITHOUT_FOLDER) -pthread $< $(LIBFUZZER) \
 	    -l:libstdc++.a -static-libgcc -lm $(LDFLAGS) -o $@.new
 	$(quiet)mv $@.new $@
 

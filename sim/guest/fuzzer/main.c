@@ -19,9 +19,11 @@ size_t LLVMFuzzerCustomMutator(uint8_t *data, size_t size, size_t max_size, unsi
 /* NOLINTEND(readability-identifier-naming) */
 
 /* libFuzzer finds them by their section, clears them before each run, and reads them after it. */
+/* NOLINTBEGIN(cppcoreguidelines-avoid-non-const-global-variables): as libFuzzer requires */
 [[gnu::used,
   gnu::aligned(64),
   gnu::section("__libfuzzer_extra_counters")]] static uint8_t counters[fuzzer_feature_count];
+/* NOLINTEND(cppcoreguidelines-avoid-non-const-global-variables) */
 
 /* Returns the size of the response. When sinkproof has had enough, this process ends. It must not call exit,
  * which libFuzzer takes for a crash. */
