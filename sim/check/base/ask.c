@@ -75,13 +75,15 @@ bool base_ask(struct check *check, const struct base_difference *difference)
     question.saved_run = path;
     const struct report_source place =
         parting.place_or_null != nullptr ? *parting.place_or_null : only_place(texts, change);
+    const char *setting = check->comparison_or_null->setting_or_null;
     question.file = place.file;
     question.line = place.first;
-    question.text =
-        text_format(texts,
-                    "%s Changed: %s. Is that intended?",
-                    difference->sentence,
-                    parting.change.lines != nullptr ? parting.change.lines : place.words);
+    question.text = text_format(
+        texts,
+        "%s%s Changed: %s. Is that intended?",
+        difference->sentence,
+        setting == nullptr ? "" : text_format(texts, " That is with the setting %s.", setting),
+        parting.change.lines != nullptr ? parting.change.lines : place.words);
     questions_add(texts, &generator->questions, question);
     return true;
 }

@@ -51,12 +51,15 @@ bool base_cells_is_worse(enum report_reaction now, enum report_reaction before)
 
 /* --- The new build ----------------------------------------------------------------------------- */
 
-/* No cell whose call passes through the change is left to the optional part of the budget. */
+/* Each failure of a call through the change comes first, and none of its cells is left to the optional part of the
+ * budget. A worker's budget is so small that its crashes must keep their place. */
 static void favour_change(const struct change *change, struct cells *cells)
 {
     for (uint32_t i = 0; i < cells_count(cells); i++) {
         struct cell *cell = cells_at(cells, i);
-        const enum cell_rank rank = cell->is_first ? RANK_BREADTH : RANK_SITES;
+        const enum cell_rank rank = !cell->is_first           ? RANK_SITES
+                                    : cell->job->is_of_worker ? RANK_BREADTH
+                                                              : RANK_OPENING;
         if (cell->rank > rank && cell->site_or_null != nullptr &&
             change_has_frame(change, cell->site_or_null->label.text)) {
             cell->rank = rank;

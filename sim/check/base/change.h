@@ -7,6 +7,7 @@
  *   file, lines     its source file, and the changed lines; none for a change of the file as a whole
  *   name, first, last, digest   of the method, if it has lines
  *   conditions      optional: those of the lines that count as run only when each of their branches has
+ *   reads           optional: the names of the fields and getters that it uses, in either build
  *   words           of a class: a check can reach it only if its target has one of these
  *   is_measured     its lines are counted whenever it is loaded
  *   around          optional: the files of which one must run before it can */

@@ -39,7 +39,8 @@ static bool steers(const struct options *options)
 
 void comparison_open(struct comparison *comparison, const struct options *options)
 {
-    *comparison = (struct comparison){.ledger = options->ledger_or_null};
+    *comparison = (struct comparison){
+        .ledger = options->ledger_or_null, .settings = "", .untried_settings = ""};
     comparison->peer_or_null = &comparison->peer;
     comparison->ledger->cells = &comparison->cells;
     if (comparison->ledger->build.kind == BASE_WORKER) {
@@ -192,6 +193,30 @@ void comparison_see_code(struct comparison *comparison, const struct code *code)
     change_ledger_add_code(ledger, &comparison->first_code);
     change_ledger_add_code(ledger, code);
     change_ledger_add_code(ledger->removals_or_null, &comparison->base_code);
+}
+
+void comparison_take_findings(struct text_pool *texts,
+                              const struct report_run *further,
+                              bool needs_sound_base,
+                              struct report_run *run)
+{
+    struct report_violation *all = text_memory(texts, further->violation_count + 1, sizeof *all);
+    CHECK(run->violation_count == 0);
+    for (size_t i = 0; i < further->violation_count; i++) {
+        const struct report_violation *found = &further->violations[i];
+        const bool is_of_both = found->change_or_null != NULL && found->change_or_null->is_in_base;
+        if (found->blame != REPORT_BLAME_OLD && !(needs_sound_base && is_of_both)) {
+            run->violating += found->runs;
+            all[run->violation_count++] = *found;
+        }
+    }
+    run->violations = all;
+    run->runs += further->runs;
+    run->counted += further->counted;
+    if (run->violation_count > 0) {
+        run->verdict = REPORT_FAILS;
+        run->as_expected = false;
+    }
 }
 
 /* A harmless change also moves a bug to other runs. So the count must grow by more than two standard deviations

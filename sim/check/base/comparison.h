@@ -13,7 +13,8 @@
  *   cells.c       which cells of the checklist each build runs first
  *   reactions.c   asks about cells with a worse reaction than the base's
  *   rows.c        asks about what is stored without faults, with stored.c and row_differences.c
- *   ask.c         the questions of these two
+ *   settings.c    searches again with settings from the code, by setting_names.c and setting_trial.c
+ *   ask.c         the questions of reactions.c and rows.c
  *   parting.c     where the run of a finding leaves that of the base
  *   conclusion.c  restores the base's state, and completes the result
  *   choice.c      chooses the checks, and reports those that the change has no effect on
@@ -38,6 +39,9 @@ struct comparison {
     struct code first_code; /* what had run before the search */
     struct code base_code;  /* what the base has run */
     struct base_cells cells;
+    const char *setting_or_null;           /* of the search in progress */
+    const char *settings;                  /* that were searched, each after a comma */
+    const char *untried_settings;          /* likewise, although changed code reads them */
     bool lacks_rows;                       /* no input was the same for both builds */
     struct seed_list chosen;               /* in place of the default budget, unless it is empty */
     const char *problem_or_null;           /* why the base cannot be run */
@@ -58,6 +62,13 @@ void comparison_run(struct comparison *comparison,
 
 /* Take in the lines that the new build has run, and the files that either build has opened. */
 void comparison_see_code(struct comparison *comparison, const struct code *code);
+
+/* Add the findings of a further search to the check's run, which has none. A bug of the base alone is no reason to
+ * reject a change, which may well be its fix. With `needs_sound_base`, neither is a bug of both. */
+void comparison_take_findings(struct text_pool *texts,
+                              const struct report_run *further,
+                              bool needs_sound_base,
+                              struct report_run *run);
 
 /* After a search without a finding: ask about what the base does otherwise. That is a stored row, a reaction, or an
  * accepted finding that it has less often. The base also looks for the lines that the change removes.

@@ -4,6 +4,7 @@
 #include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/contracts/type.h"
 #include "sim/check/base/comparison.h"
+#include "sim/check/base/settings.h"
 #include "sim/check/stages/schedule.h"
 #include "sim/check/subject.h"
 #include "sim/check/verdict/result.h"
@@ -50,27 +51,6 @@ static struct options upgrade_options(const struct check *check)
     return options;
 }
 
-/* A bug of the base alone is no reason to reject a change, which may well be its fix. */
-static void
-take_findings(struct text_pool *texts, const struct report_run *upgrade, struct report_run *run)
-{
-    struct report_violation *all = text_memory(texts, upgrade->violation_count + 1, sizeof *all);
-    CHECK(run->violation_count == 0);
-    for (size_t i = 0; i < upgrade->violation_count; i++) {
-        if (upgrade->violations[i].blame != REPORT_BLAME_OLD) {
-            run->violating += upgrade->violations[i].runs;
-            all[run->violation_count++] = upgrade->violations[i];
-        }
-    }
-    run->violations = all;
-    run->runs += upgrade->runs;
-    run->counted += upgrade->counted;
-    if (run->violation_count > 0) {
-        run->verdict = REPORT_FAILS;
-        run->as_expected = false;
-    }
-}
-
 /* Whether the upgrade was tested as far as the sink has state. */
 static bool take_upgrade(struct generator *generator,
                          const struct check_result *upgrade,
@@ -78,7 +58,7 @@ static bool take_upgrade(struct generator *generator,
                          struct report_run *run)
 {
     const struct report_upgrade *counts = upgrade->run.scope_or_null->upgrade_or_null;
-    take_findings(&generator->session->texts, &upgrade->run, run);
+    comparison_take_findings(&generator->session->texts, &upgrade->run, false, run);
     scope->upgrade_or_null = counts;
     return run->violation_count > 0 ||
            (counts->upgraded > 0 && upgrade->run.limited == 0 &&
@@ -173,17 +153,21 @@ static void restore_state(struct check *check, struct report_scope *scope, struc
 static const char *words_of(struct text_pool *texts, const struct comparison *comparison)
 {
     const char *share = change_ledger_share(comparison->ledger, texts);
-    return text_format(texts,
-                       "%s%s%s%s",
-                       change_words(texts, &comparison->ledger->change),
-                       share == NULL ? "" : "; ",
-                       share == NULL ? "" : share,
-                       comparison->compared == 0
-                           ? ""
-                           : text_format(texts,
-                                         "; %" PRIu32 " of %" PRIu32 " seeds differ from the base",
-                                         comparison->differing.count,
-                                         comparison->compared));
+    return text_format(
+        texts,
+        "%s%s%s%s%s",
+        change_words(texts, &comparison->ledger->change),
+        share == NULL ? "" : "; ",
+        share == NULL ? "" : share,
+        comparison->compared == 0
+            ? ""
+            : text_format(texts,
+                          "; %" PRIu32 " of %" PRIu32 " seeds differ from the base",
+                          comparison->differing.count,
+                          comparison->compared),
+        comparison->settings[0] == '\0'
+            ? ""
+            : text_format(texts, "; also searched with%s", comparison->settings + strlen(",")));
 }
 
 static void
@@ -196,6 +180,13 @@ add_limits(struct text_pool *texts, const struct comparison *comparison, struct 
     }
     if (uncompared != NULL) {
         add_limit(texts, scope, uncompared);
+    }
+    if (comparison->untried_settings[0] != '\0') {
+        add_limit(texts,
+                  scope,
+                  text_format(texts,
+                              "settings that changed code reads (--set code_setting=NAME=VALUE):%s",
+                              comparison->untried_settings + strlen(",")));
     }
     if (comparison->lacks_rows) {
         add_limit(texts,
@@ -214,7 +205,8 @@ add_limits(struct text_pool *texts, const struct comparison *comparison, struct 
 void conclusion_add(struct check *check, struct report_scope *scope, struct report_run *run)
 {
     const struct comparison *comparison = check->comparison_or_null;
-    if (comparison == NULL || comparison->peer_or_null == NULL) {
+    if (comparison == NULL || comparison->peer_or_null == NULL ||
+        comparison->setting_or_null != NULL) {
         return;
     }
     struct generator *generator = check->generator;
@@ -229,6 +221,7 @@ void conclusion_add(struct check *check, struct report_scope *scope, struct repo
     if (run->verdict != REPORT_FAILS && run->violation_count == 0 &&
         comparison->problem_or_null == NULL && !interrupt_is_pending()) {
         comparison_compare_behaviour(check, &code, run);
+        base_settings_search(check, run);
         if (run->verdict == REPORT_HOLDS) {
             restore_state(check, scope, run);
         }

@@ -200,6 +200,23 @@ static json_t *state_of(const struct change_ledger *ledger,
                : file;
 }
 
+bool change_ledger_gains_line(const struct change_ledger *ledger, const struct code *code)
+{
+    struct text_pool texts = {0};
+    bool gains = false;
+    for (size_t i = 0; i < method_count(ledger); i++) {
+        json_t *method = method_at(ledger, i);
+        for (uint32_t k = 0; k < line_count(method); k++) {
+            const struct code_line *line = change_find_line(code, method, line_at(method, k));
+            gains |= line != NULL && line->has_run &&
+                     json_is_false(state_of(ledger, &texts, method, k)) &&
+                     change_has_tested(method, line);
+        }
+    }
+    text_pool_fini(&texts);
+    return gains;
+}
+
 struct unrun {
     const char *places;
     uint32_t count;

@@ -59,6 +59,9 @@ enum change_part {
 /* Adds the code too. A check whose part is new must then search with its whole budget. */
 enum change_part change_ledger_take_part(struct change_ledger *ledger, const struct code *code);
 
+/* Whether the code has run a changed line that is not known to have run. It is not added. */
+bool change_ledger_gains_line(const struct change_ledger *ledger, const struct code *code);
+
 /* Whether a changed line whose runs can be counted is not known to have run. */
 bool change_ledger_lacks_line(const struct change_ledger *ledger);
 

@@ -166,6 +166,10 @@ struct parting parting_find(const struct comparison *comparison,
         const uint64_t events = has_both ? events_up_to(session->hosted_or_null, position) : 0;
         const struct report_source *places = NULL;
         size_t count = ran_until(comparison, session, reproducer, events, &places);
+        /* A JVM counts a line only when it has ended, and the changed line may be the one that sends the request. */
+        if (count == 0 && events != 0) {
+            count = ran_until(comparison, session, reproducer, 0, &places);
+        }
         /* Some lines run once for all runs, as when a table is planned. */
         if (count == 0 && (change->before != NULL || violation->cause_or_null == NULL)) {
             count =

@@ -4,6 +4,7 @@
 #include "scenarios/read/contracts/type.h"
 #include "sim/check/base/cells.h"
 #include "sim/check/base/pilot.h"
+#include "sim/check/base/setting_trial.h"
 #include "sim/check/base/stored.h"
 #include "sim/check/stages/schedule.h"
 #include "sim/check/subject.h"
@@ -160,6 +161,7 @@ static json_t *answer_search(struct check_subject *subject, json_t *question)
     plan_search(check, &subject->options, question);
     (void)!schedule_run(check, evidence);
     check_close_search(check);
+    subject->options.ledger_or_null->cells->wanted_or_null = NULL;
     const struct summary *summary = &evidence->sweep.summary;
     json_t *reply = json_pack("{s:I,s:[]}", "runs", (json_int_t)summary->runs, "accepted");
     for (uint32_t i = 0; i < check->accepted.count; i++) {
@@ -174,6 +176,38 @@ static json_t *answer_search(struct check_subject *subject, json_t *question)
     return reply;
 }
 
+static json_t *answer_setting(struct generator *generator, json_t *question)
+{
+    struct session *session = generator->session;
+    struct setting_trial *trial =
+        setting_trial_begin_or_null(generator, change_text(question, "setting"));
+    if (trial == NULL) {
+        return json_object();
+    }
+    struct accepted *accepted = text_memory(&session->texts, 1, sizeof *accepted);
+    const char *path = change_text(question, "accept");
+    const bool starts =
+        setting_trial_starts(trial) &&
+        (path[0] == '\0' || accepted_read(&session->texts, path, accepted) == STATUS_OK);
+    const struct summary *summary = &trial->evidence.sweep.summary;
+    const bool holds = starts && setting_trial_search(trial, accepted) == STATUS_OK &&
+                       summary->finding_count == 0 && summary->limited == 0;
+    json_t *reply = json_pack("{s:b,s:b,s:b,s:o}",
+                              "has",
+                              true,
+                              "starts",
+                              starts,
+                              "holds",
+                              holds,
+                              "reactions",
+                              base_cells_reactions(trial->evidence.checklist_or_null));
+    setting_trial_end(trial);
+    if (holds) {
+        (void)json_object_set_new(reply, "methods", methods_of(code_of_search(session)));
+    }
+    return reply;
+}
+
 static json_t *answer(struct check_subject *subject, json_t *question)
 {
     if (json_object_get(question, "path") != NULL) {
@@ -183,6 +217,9 @@ static json_t *answer(struct check_subject *subject, json_t *question)
         return answer_search(subject, question);
     }
     struct generator *generator = &subject->generator;
+    if (json_object_get(question, "setting") != NULL) {
+        return answer_setting(generator, question);
+    }
     if (json_object_get(question, "stored") != NULL) {
         return stored_of_run(generator,
                              json_object_get(question, "stored"),
@@ -373,6 +410,14 @@ void peer_ask_search(struct base_peer *peer, const struct peer_search *search)
                   array_of(search->favoured),
                   "chosen",
                   array_of(search->chosen)));
+    text_pool_fini(&texts);
+}
+
+void peer_ask_setting(struct base_peer *peer, const char *name, const char *accept_or_null)
+{
+    struct text_pool texts = {0};
+    const char *accept = accept_or_null == NULL ? "" : path_whole(&texts, accept_or_null);
+    ask(peer, json_pack("{s:s,s:o}", "setting", name, "accept", json_string_nocheck(accept)));
     text_pool_fini(&texts);
 }
 

@@ -40,6 +40,10 @@ struct peer_search {
  * number of `runs`, and under `accepted` in how many of them each entry of the file occurred. */
 void peer_ask_search(struct base_peer *peer, const struct peer_search *search);
 
+/* The reply says whether the base `has` a setting of setting_trial.h, whether it `starts` with it, and whether the
+ * guarantee then `holds`. If so, it also has `methods` and `reactions`, as above. */
+void peer_ask_setting(struct base_peer *peer, const char *name, const char *accept_or_null);
+
 /* The reply is the result of stored_of_run. */
 void peer_ask_stored(struct base_peer *peer, json_t *scenario, uint64_t identity);
 

@@ -1,5 +1,6 @@
 /* What varies for a hosted sink. It gets about a thousand runs instead of 20,000, so most runs are short
  * and recover from a failure. extremes.h has the others. */
+#include "scenarios/read/contracts/code_setting.h"
 #include "scenarios/read/contracts/raised_setting.h"
 #include "scenarios/read/contracts/second_instance.h"
 #include "scenarios/read/contracts/tasks.h"
@@ -284,6 +285,7 @@ void hosted_add_rules(struct generator *generator)
         const bool is_second = type->declared.second_destination != 0 &&
                                strcmp(option->key, SECOND_INSTANCE_OPTION) == 0;
         if (!is_second && strcmp(option->key, HOSTED_RAISED_SETTING_OPTION) != 0 &&
+            strcmp(option->key, HOSTED_CODE_SETTING_OPTION) != 0 &&
             lowered_limits_of_option(&type->declared.limits, option->key) == NULL &&
             (undrawn == NULL || !words_contain(undrawn, bytes_of_text(option->key)))) {
             add_option(&generator->rules, option);

@@ -66,5 +66,18 @@ def test_an_import_that_never_runs_counts(tmp_path, statement):
     assert [(x["file"], x["is_measured"]) for x in found["methods"]] == [("shop/refunds.py", True)]
 
 
+def test_a_function_reads_the_parameters_from_which_its_attributes_come(tmp_path):
+    old = (
+        "class Writer:\n"
+        "    def __init__(self, fast, lossy):\n"
+        "        self.small = fast\n"
+        "        self.must_arrive = not lossy\n"
+        "    def flush(self):\n"
+        "        return self.must_arrive\n"
+    )
+    found = changes(tmp_path, ["app.py"], app=(old, old.replace("return self.must_arrive", "pass")))
+    assert [x["reads"] for x in found["methods"]] == [["lossy", "must_arrive", "self"]]
+
+
 def test_a_module_that_cannot_be_parsed_has_changed(tmp_path):
     assert changes(tmp_path, ["app.py"], app=(OLD, "def ("))["others"] == ["app.py"]

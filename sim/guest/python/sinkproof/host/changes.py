@@ -80,6 +80,27 @@ def _changed(old: list[_Statement], new: list[_Statement]) -> Iterator[_Statemen
             yield from new[start:end]
 
 
+def _names_in(node: ast.AST) -> set[str]:
+    return {x.id for x in ast.walk(node) if isinstance(x, ast.Name)} | {
+        x.attr for x in ast.walk(node) if isinstance(x, ast.Attribute)
+    }
+
+
+def _reads(function: _Function, old: list[_Statement], new: list[_Statement]) -> list[str]:
+    """The names that either form of a function uses, and those from which its attributes come."""
+    everywhere = {x.function for x in old + new if x.function}
+    names = set[str]().union(*(_names_in(x) for x in everywhere if x.name == function.name))
+    sources = [
+        _names_in(node.value)
+        for each in everywhere
+        for node in ast.walk(each)
+        if isinstance(node, ast.Assign | ast.AnnAssign) and node.value
+        for target in (node.targets if isinstance(node, ast.Assign) else [node.target])
+        if isinstance(target, ast.Attribute) and target.attr in names
+    ]
+    return sorted(names.union(*sources))
+
+
 def _methods(file: str, old: list[_Statement], new: list[_Statement]) -> list[Message]:
     by_function: dict[_Function | None, list[_Statement]] = {}
     for statement in _changed(old, new):
@@ -91,6 +112,7 @@ def _methods(file: str, old: list[_Statement], new: list[_Statement]) -> list[Me
             "first": function.lineno if function else 0,
             "last": function.end_lineno if function else 0,
             "lines": sorted({line for each in found for line in (each.line, *each.branches)}),
+            "reads": _reads(function, old, new) if function else [],
             "digest": zlib.crc32("".join(each.text for each in found).encode()),
         }
         for function, found in by_function.items()
@@ -119,7 +141,7 @@ def _imports(folder: Path, file: PurePath) -> Iterator[PurePath]:
 
 
 def _imported(folder: Path, files: list[str]) -> set[str]:
-    """An import in a function that never runs opens nothing, but its module is still the program's."""
+    """An import in a function that never runs opens nothing, but its module still counts."""
     reached, waiting = set[str](), list(files)
     while waiting:
         for path in _imports(folder, PurePath(waiting.pop())):

@@ -10,7 +10,7 @@ from types import ModuleType
 from typing import Any
 
 from sinkproof.contract import Bytes, Choice, Contract, Duration, Flag, Option
-from sinkproof.host import failures, servers
+from sinkproof.host import code_settings, failures, servers
 from sinkproof.host.own_code import OwnCode
 from sinkproof.host.roles import Message, has_committer
 from sinkproof.sink import DestinationReader, Sink
@@ -169,7 +169,8 @@ def describe(sink_class: type[Sink]) -> Message:
         "output_delay_ms": None if delay is None else round(1000 * delay),
         "gives_up_after_ms": None if patience is None else round(1000 * patience),
         "options": [
-            {"name": name, **_describe_option(option)} for name, option in contract.options.items()
+            *({"name": name, **_describe_option(it)} for name, it in contract.options.items()),
+            *code_settings.describe(),
         ],
     }
     return {key: value for key, value in hello.items() if value is not None}

@@ -41,6 +41,11 @@ def runs_in(frame: FrameType) -> bool:
     return isinstance(frame.f_globals.get("__loader__"), _Loader)
 
 
+def has_loaded(module: object) -> bool:
+    """Whether the module is one of the sink's own. A lazy module of a library stays unloaded."""
+    return type(module) is ModuleType and isinstance(vars(module).get("__loader__"), _Loader)
+
+
 class OwnCode:
     """A finder for sys.meta_path."""
 

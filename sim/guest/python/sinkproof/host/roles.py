@@ -7,6 +7,7 @@ from collections.abc import Iterable
 from typing import Any
 
 from sinkproof.contract import Duration
+from sinkproof.host import code_settings
 from sinkproof.host.mailbox import Command, Mailbox
 from sinkproof.sink import Committer, Context, Sink, Writer
 
@@ -46,6 +47,7 @@ class Role(ABC):
     def close(self) -> None: ...
 
     def _context(self, command: Command) -> Context:
+        code_settings.enter(command["options"].get(code_settings.OPTION))
         options = {}
         for name, option in self.sink_class.contract.options.items():
             value = command["options"].get(name)

@@ -68,6 +68,20 @@ final class Body {
     return name.replaceFirst("^(lambda\\$.*)\\$\\d+$", "$1");
   }
 
+  /** Returns the names of the fields that a method reads, of its getters, and of its enums. */
+  static SortedSet<String> namesUsedBy(MethodNode method) {
+    SortedSet<String> names = new TreeSet<>();
+    for (AbstractInsnNode node : method.instructions) {
+      if (node instanceof MethodInsnNode call && call.desc.startsWith("()")) {
+        names.add(call.name);
+      } else if (node instanceof FieldInsnNode field && node.getOpcode() != Opcodes.PUTFIELD) {
+        boolean isConstant = field.desc.equals("L" + field.owner + ";");
+        names.add(isConstant ? field.owner.replaceFirst(".*[/$]", "") : field.name);
+      }
+    }
+    return names;
+  }
+
   private static String operandsOf(AbstractInsnNode node) {
     if (node instanceof MethodInsnNode call) {
       return call.owner + "." + call.name + call.desc;

@@ -169,6 +169,11 @@ public final class Comparison {
         change.put("name", method.name.replaceFirst("^lambda\\$(.*)\\$\\d+$", "a lambda in $1"));
         change.putAll(Map.of("first", body.firstLine(), "last", body.lastLine()));
         change.put("digest", body.digest());
+        SortedSet<String> reads = Body.namesUsedBy(method);
+        before.stream()
+            .filter(was -> was.name.equals(method.name))
+            .forEach(was -> reads.addAll(Body.namesUsedBy(was)));
+        change.put("reads", List.copyOf(reads));
         before.stream()
             .filter(was -> isSame(was, method))
             .map(was -> List.copyOf(body.conditionsWidenedSince(new Body(was))))

@@ -4,6 +4,7 @@ import io.sinkproof.Contract;
 import io.sinkproof.Guarantee;
 import io.sinkproof.Service;
 import io.sinkproof.jvm.Failures;
+import io.sinkproof.jvm.CodeSettings;
 import io.sinkproof.jvm.Limits;
 import io.sinkproof.jvm.Linkage;
 import io.sinkproof.jvm.RaisedSetting;
@@ -52,6 +53,7 @@ final class Deployment {
   private Encoder encoder;
   private Placement placement;
   private Limits limits = Limits.NONE;
+  private List<String> switches = List.of();
   private int tasksMax;
   private Map<String, Object> hello;
 
@@ -140,8 +142,9 @@ final class Deployment {
 
   /** Returns the connector's settings for a run with these options. */
   Map<String, String> varied(Map<String, String> config, Map<String, Object> options) {
+    var set = CodeSettings.apply(config, switches, options.get(CodeSettings.OPTION));
     return limits.apply(
-        RaisedSetting.apply(config, options.get(RaisedSetting.OPTION)),
+        RaisedSetting.apply(set, options.get(RaisedSetting.OPTION)),
         flag -> Boolean.TRUE.equals(options.get(flag)));
   }
 
@@ -213,7 +216,36 @@ final class Deployment {
     List<String> names =
         RaisedSetting.among(config, (name, raised) -> isOwn(name) && accepts(own, raised));
     Contract contract = new Contract(Service.KAFKA, Guarantee.AT_LEAST_ONCE, "", "");
-    return (List<?>) limits.declare(RaisedSetting.declare(contract, names)).toMap().get("options");
+    switches = switchesOf(config, own);
+    CodeSettings.declare(RaisedSetting.declare(contract, names), switches);
+    return (List<?>) limits.declare(contract).toMap().get("options");
+  }
+
+  /** Returns each other value of a boolean, or of a text that has a list of values. */
+  private static List<String> switchesOf(Map<String, String> config, ConfigDef own) {
+    List<String> found = new ArrayList<>();
+    for (ConfigValue it : own.validate(config)) {
+      ConfigDef.ConfigKey key = own.configKeys().get(it.name());
+      if (key == null || !isOwn(it.name())) {
+        continue;
+      }
+      boolean hasList =
+          key.validator instanceof ConfigDef.ValidString
+              || key.validator instanceof ConfigDef.CaseInsensitiveValidString;
+      // These two show their values only as a text, such as "(case insensitive) [a, b]".
+      String values =
+          key.type == ConfigDef.Type.BOOLEAN
+              ? "false, true"
+              : hasList ? key.validator.toString().replaceFirst(".*?\\[(.*)]", "$1") : "";
+      for (String value : values.split(", ")) {
+        String setting = it.name() + "=" + value;
+        if (CodeSettings.isWellFormed(setting) && !value.equalsIgnoreCase("" + it.value())) {
+          found.add(setting);
+        }
+      }
+    }
+    found.sort(null);
+    return found;
   }
 
   private static Limits limitsOf(Map<String, String> config, ConfigDef own) {

@@ -4,6 +4,7 @@ import io.sinkproof.Contract;
 import io.sinkproof.Setup;
 import io.sinkproof.StreamUnderTest;
 import io.sinkproof.flink.Inheritance.Extent;
+import io.sinkproof.jvm.CodeSettings;
 import io.sinkproof.jvm.Command;
 import io.sinkproof.jvm.Failures;
 import io.sinkproof.jvm.Refusal;
@@ -13,6 +14,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
@@ -83,7 +86,9 @@ final class Job<T> {
     if (declaredCommitters == null) {
       Setup setup = new Setup(UNSERVED_ENDPOINT, contract.defaults());
       enter(setup);
-      Plan plan = firstPlan(setup, hello);
+      Set<String> settings = new TreeSet<>();
+      Plan plan = CodeSettings.listing(settings, () -> firstPlan(setup, hello));
+      hello.put("options", CodeSettings.addTo((List<?>) hello.get("options"), settings));
       hasCommitter = !plan.committers().isEmpty();
       if (plan.isStateless()) {
         hello.put("stateless", true);
@@ -130,6 +135,11 @@ final class Job<T> {
 
   /** The future completes when the slot that asks has been stopped. */
   Plan plan(Command open, CompletableFuture<?> stopped) throws Exception {
+    return CodeSettings.setting(
+        open.options().get(CodeSettings.OPTION), () -> planOfSlot(open, stopped));
+  }
+
+  private Plan planOfSlot(Command open, CompletableFuture<?> stopped) throws Exception {
     Setup setup = new Setup(open.text("endpoint"), open.options());
     // Each variant of a SQL job costs a plan. Of a job that is built only in runs, no survey has
     // shown what it refuses.

@@ -30,6 +30,7 @@ import org.objectweb.asm.Type;
 public enum Bridge {
   USE_FIELDS(Consumer.class, (Consumer<Class<?>>) StaticFields::use),
   INITIALIZE_CLASS(Consumer.class, (Consumer<Class<?>>) StaticFields::seeInitializer),
+  BEFORE_BUILD(Consumer.class, (Consumer<Object>) CodeSettings::beforeBuild),
   POOL_CONSTRUCTED(Consumer.class, (Consumer<Object>) OwnPools::add),
   PREEMPT(Runnable.class, (Runnable) Preemption::offer),
   BEGIN_INITIALIZER(Runnable.class, (Runnable) Preemption::suspend),

@@ -27,7 +27,7 @@ import org.objectweb.asm.Type;
 /**
  * Prepares {@link OwnCode} for {@link StaticFields}. Its static fields lose {@code final}, its
  * initializers become methods, and each use of such a field or class is announced. Its methods also
- * get the points of {@link Preemption}.
+ * get the points of {@link Preemption}, and its builders the call of {@link CodeSettings}.
  */
 final class StaticFieldPatcher {
   private static final Set<String> PATCHED = ConcurrentHashMap.newKeySet();
@@ -168,6 +168,9 @@ final class StaticFieldPatcher {
           super.visitCode();
           if (hasInitializer && needsInitializedClass(access, name)) {
             Bridge.USE_FIELDS.call(code, Type.getObjectType(self));
+          }
+          if (name.equals("build") && (access & (ACC_STATIC | ACC_SYNTHETIC)) == 0) {
+            Bridge.BEFORE_BUILD.callWithLocals(code);
           }
         }
 

@@ -91,6 +91,12 @@ class ComparisonTest {
   }
 
   @Test
+  void aMethodReadsWhatEitherOfItsFormsDoes() throws IOException {
+    String reads = after("System.gc();", "Thread.yield();", "reads").toString();
+    assertEquals(true, reads.contains("gc") && reads.contains("yield"), reads);
+  }
+
+  @Test
   void aModifierChangesTheWholeClass() throws IOException {
     assertEquals(List.of(List.of()), after("int write", "synchronized int write", "lines"));
   }

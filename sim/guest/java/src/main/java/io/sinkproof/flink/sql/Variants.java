@@ -2,6 +2,7 @@ package io.sinkproof.flink.sql;
 
 import io.sinkproof.Contract;
 import io.sinkproof.Setup;
+import io.sinkproof.jvm.CodeSettings;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -21,6 +22,7 @@ import org.apache.flink.table.catalog.ResolvedSchema;
 /**
  * Other ways to declare a table that must store the same rows: its columns in another order, or
  * another value of one option. They test a connector and not a job, so a script must ask for them.
+ * Without that, the other values are still {@link CodeSettings}.
  */
 final class Variants {
   static final Variants NONE = new Variants();
@@ -34,6 +36,7 @@ final class Variants {
 
   private final Map<String, Map.Entry<String, String>> values = new LinkedHashMap<>();
   private final List<String> names = new ArrayList<>();
+  private final List<String> settings = new ArrayList<>();
   private boolean movesPhysicalColumns;
 
   private Variants() {}
@@ -46,15 +49,13 @@ final class Variants {
    */
   static Variants of(
       Wiring wiring, Map<String, String> options, Predicate<Map<String, String>> isAccepted) {
-    if (!Boolean.parseBoolean(wiring.target().setting(SETTING))) {
-      return NONE;
-    }
+    boolean isAsked = Boolean.parseBoolean(wiring.target().setting(SETTING));
     Variants variants = new Variants();
     // In most formats, the order of the fields is part of what is stored.
     variants.movesPhysicalColumns =
         options.entrySet().stream()
             .noneMatch(it -> it.getKey().endsWith("format") && !it.getValue().equals("json"));
-    for (int i = 1; i <= ORDERS; i++) {
+    for (int i = 1; isAsked && i <= ORDERS; i++) {
       variants.names.add(ORDER + i);
     }
     var declared = new ArrayList<>(FactoryOptions.of(wiring.target().connector()));
@@ -65,7 +66,10 @@ final class Variants {
         continue;
       }
       for (String value : FactoryOptions.otherValues(option)) {
-        if (isAccepted.test(with(options, Map.entry(key, value)))) {
+        if (CodeSettings.isWellFormed(key + "=" + value)) {
+          variants.settings.add(key + "=" + value);
+        }
+        if (isAsked && isAccepted.test(with(options, Map.entry(key, value)))) {
           String name = key + "." + Wiring.spelling(value);
           variants.names.add(name);
           variants.values.put(name, Map.entry(key, value));
@@ -86,6 +90,7 @@ final class Variants {
     if (!names.isEmpty()) {
       contract.choice(OPTION, DECLARED, names.toArray(String[]::new));
     }
+    CodeSettings.declare(contract, settings);
   }
 
   private String chosen(Setup setup) {
@@ -95,7 +100,10 @@ final class Variants {
   /** Returns the options of a run. */
   Map<String, String> options(Map<String, String> declared, Setup setup) {
     Map.Entry<String, String> value = values.get(chosen(setup));
-    return value == null ? declared : with(declared, value);
+    Map<String, String> varied = value == null ? declared : with(declared, value);
+    return settings.isEmpty()
+        ? varied
+        : CodeSettings.apply(varied, settings, setup.choice(CodeSettings.OPTION));
   }
 
   /** Returns the table of a run. The first order is the reverse, and the others are shuffled. */
