@@ -46,7 +46,12 @@ def _takes_settings(owner: type) -> bool:
 def _own_constructors() -> Iterator[tuple[type, inspect.Signature]]:
     for name, module in sorted(sys.modules.items()):
         for owner in list(vars(module).values()) if own_code.has_loaded(module) else ():
-            if isinstance(owner, type) and owner.__module__ == name and _takes_settings(owner):
+            # isinstance would wake a lazy proxy, such as a framework's settings.
+            if (
+                issubclass(type(owner), type)
+                and owner.__module__ == name
+                and _takes_settings(owner)
+            ):
                 try:
                     yield owner, inspect.signature(vars(owner)["__init__"])
                 except (NameError, TypeError, ValueError):
