@@ -114,6 +114,13 @@ static const char *with_place(struct text_pool *pool, struct bytes value)
                : NULL;
 }
 
+const char *markers_add_place(struct text_pool *pool, const char *value)
+{
+    const char *quoted = with_place(pool, bytes_of_text(text_format(pool, "\"%s\"", value)));
+    CHECK(quoted != NULL);
+    return text_format(pool, "%.*s", (int)strlen(quoted) - 2, quoted + 1);
+}
+
 struct bytes markers_add_places(struct text_pool *pool, struct bytes sample, const char *fields)
 {
     if (fields[0] == '\0') {

@@ -25,6 +25,9 @@ uint32_t markers_next(struct bytes *rest);
  * missing, or has another type. */
 struct bytes markers_add_places(struct text_pool *pool, struct bytes sample, const char *fields);
 
+/* The same for a value on its own, such as a key or a part of a URL. */
+const char *markers_add_place(struct text_pool *pool, const char *value);
+
 bool markers_is_named_like_id(const char *path);
 
 /* The lists of fields that could carry the markers of these samples, the likeliest first; NULL last. */

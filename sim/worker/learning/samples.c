@@ -4,10 +4,12 @@
 #include "scenarios/read/load/record_file.h"
 #include "scenarios/read/load/workload.h"
 #include "scenarios/read/text_file.h"
+#include "scenarios/read/workers/captures/messages.h"
 #include "scenarios/read/workers/descriptions/document_syntax.h"
 #include "scenarios/read/workers/envelope.h"
 #include "scenarios/read/workers/markers.h"
 #include "scenarios/read/workers/sample_lines.h"
+#include "sim/os/complain.h"
 #include "sim/os/files.h"
 #include "sim/os/words.h"
 #include "sim/worker/learning/sample_program.h"
@@ -128,6 +130,11 @@ static const char *split_rows(struct learning *learning,
                               struct buffer *rows)
 {
     const char *path = learning->flags->records;
+    const struct capture capture = captured_messages_read(scratch, path, text, rows);
+    if (capture.is_capture) {
+        learning->captured_or_null = text_format(learning->texts, "%s", capture.summary);
+        return capture.problem_or_null;
+    }
     const char *problem =
         sample_times_mark(learning->texts, &learning->worker->terms.input.times, &text);
     if (problem != NULL) {
@@ -148,6 +155,16 @@ static const char *split_rows(struct learning *learning,
     return problem;
 }
 
+static const char *advice_for_binary(struct text_pool *pool, const char *path)
+{
+    struct stat status;
+    struct bytes raw = {0};
+    return stat(path, &status) == 0 && S_ISREG(status.st_mode) &&
+                   file_read(pool, path, &raw) == ERR_OK
+               ? captured_messages_advice(raw)
+               : "";
+}
+
 static const char *read_samples(struct learning *learning)
 {
     const char *path = learning->flags->records;
@@ -162,7 +179,8 @@ static const char *read_samples(struct learning *learning)
         problem = problem != NULL ? text_format(&scratch, "%s: %s", path, problem)
                                   : split_rows(learning, &scratch, text_file_bytes(&text), &rows);
     } else if (text_file_read(path, WORKLOAD_BYTES_MAX, &text) != ERR_OK) {
-        problem = text_format(&scratch, "%s: %s", path, text.problem);
+        problem = text_format(
+            &scratch, "%s: %s%s", path, text.problem, advice_for_binary(&scratch, path));
     } else {
         problem = split_rows(learning, &scratch, text_file_bytes(&text), &rows);
     }
@@ -224,6 +242,13 @@ static const char *unwrap_samples(struct learning *learning)
 const char *samples_read(struct learning *learning)
 {
     const char *problem = read_samples(learning);
+    const char *responses = learning->worker->surroundings.setup.captured_or_null;
+    if (problem == NULL && learning->captured_or_null != NULL) {
+        complain("%s: %s", learning->flags->records, learning->captured_or_null);
+    }
+    if (problem == NULL && responses != NULL) {
+        complain("%s: %s", learning->flags->setup, responses);
+    }
     if (problem == NULL && learning->flags->message_schema != NULL) {
         problem = message_schema_load(learning->texts,
                                       learning->flags->message_schema,
@@ -232,14 +257,46 @@ const char *samples_read(struct learning *learning)
     return problem != NULL ? problem : unwrap_samples(learning);
 }
 
+/* A capture may have several events of one entity. Its id then repeats, and is still likelier than a field that
+ * happens to differ. */
+static const char *const *with_repeated_ids(const struct learning *learning,
+                                            const char *const *lists)
+{
+    const char *ids = markers_suggest_fields(learning->texts, learning->samples, 1)[0];
+    bool fit = ids != NULL && markers_is_named_like_id(ids) &&
+               (lists[0] == NULL || !markers_is_named_like_id(lists[0]));
+    for (uint32_t i = 0; fit && i < learning->worker->terms.sample_count; i++) {
+        fit = markers_add_places(learning->texts, learning->samples[i], ids).size > 0;
+    }
+    size_t count = 0;
+    while (lists[count] != NULL) {
+        count++;
+    }
+    const char **all = text_memory(learning->texts, count + 2, sizeof(*all));
+    all[0] = ids;
+    memcpy(all + 1, lists, count * sizeof(*all));
+    return fit ? all : lists;
+}
+
 const char *const *samples_field_lists(const struct learning *learning)
 {
     const char **given = text_memory(learning->texts, 2, sizeof(*given));
     given[0] = learning->flags->key == NULL ? "" : learning->flags->key;
-    return given[0][0] != '\0' || has_place(learning->samples[0])
-               ? given
-               : markers_suggest_fields(
-                     learning->texts, learning->samples, learning->worker->terms.sample_count);
+    if (given[0][0] != '\0' || has_place(learning->samples[0])) {
+        return given;
+    }
+    const char *const *lists = markers_suggest_fields(
+        learning->texts, learning->samples, learning->worker->terms.sample_count);
+    return learning->captured_or_null != NULL ? with_repeated_ids(learning, lists) : lists;
+}
+
+static void follow_fields(struct learning *learning, uint32_t sample)
+{
+    struct feed_envelope *envelope = &learning->worker->terms.envelopes[sample];
+    struct bytes data = learning->given[sample];
+    const char *problem = worker_envelope_open(learning->texts, &data, envelope);
+    CHECK(problem == NULL); /* it has been opened before */
+    *envelope = captured_messages_follow(learning->texts, *envelope, data, learning->fields);
 }
 
 const char *samples_mark(struct learning *learning, const char *fields_or_null)
@@ -249,6 +306,9 @@ const char *samples_mark(struct learning *learning, const char *fields_or_null)
     for (uint32_t i = 0; i < terms->sample_count; i++) {
         terms->samples[i] =
             markers_add_places(learning->texts, learning->samples[i], learning->fields);
+        if (learning->captured_or_null != NULL) {
+            follow_fields(learning, i);
+        }
         if (!has_place(terms->samples[i])) {
             return text_format(
                 learning->texts,

@@ -48,7 +48,8 @@ struct learning {
     struct bytes given[WORKER_SAMPLES_MAX];
     struct bytes samples[WORKER_SAMPLES_MAX]; /* their data */
     uint32_t file_rows;
-    const char *fields; /* that carry the markers; empty if the samples have places */
+    const char *captured_or_null; /* what a capture had, for the user; NULL: the file is none */
+    const char *fields;           /* that carry the markers; empty if the samples have places */
     const char *added_keys_or_null;
     struct reference *reference;    /* of the samples with these fields */
     struct trial_evidence furthest; /* of the trials with these fields */

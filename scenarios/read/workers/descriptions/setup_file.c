@@ -6,6 +6,7 @@
 #include "scenarios/read/services/service.h"
 #include "scenarios/read/text_file.h"
 #include "scenarios/read/workers/binary/schema.h"
+#include "scenarios/read/workers/captures/har.h"
 #include "scenarios/read/workers/columns.h"
 #include "scenarios/read/workers/envelope.h"
 #include "scenarios/read/workers/markers.h"
@@ -778,6 +779,45 @@ static void read_program(struct setup_reader *reader, const struct document_node
     add_host(reader, node, node->key);
 }
 
+static void read_har(struct setup_reader *reader, const struct document_node *root)
+{
+    const struct har har = har_read(reader->file, root);
+    for (const struct har_response *at = har.first; at != NULL; at = at->next) {
+        struct setup_entry entry = {
+            .kind = SETUP_RESPONSE,
+            .name = text_format(reader->texts, "%s %s", at->method, at->url),
+            .content = at->body,
+            .response = {at->method, .status = at->status, at->headers, .is_given = true}};
+        if (!url_parse(reader->texts, at->url, &entry.response.url)) {
+            document_refuse(reader->file, at->node, "expected a URL with a host name");
+        }
+        add_host(reader, at->node, entry.response.url.host);
+        add_port(reader, at->node, entry.response.url.port);
+        (void)add(reader, at->node, entry);
+    }
+    reader->setup.has_entry_per_message = true;
+    reader->setup.captured_or_null = har.summary;
+}
+
+/* Its responses follow those of `http`, which therefore override them. */
+static void read_named_har(struct setup_reader *reader, const struct document_node *node_or_null)
+{
+    struct document *outer = reader->file;
+    const char *path = NULL;
+    document_line(outer, node_or_null, &path);
+    if (path == NULL) {
+        return;
+    }
+    struct document file = {.texts = reader->texts, .path = beside_file(reader, path)};
+    const struct document_node *root = document_parse_one(&file, document_text(&file));
+    reader->file = &file;
+    read_har(reader, root);
+    reader->file = outer;
+    if (file.problem_or_null != NULL) {
+        document_refuse(outer, node_or_null, file.problem_or_null);
+    }
+}
+
 struct setup_file
 setup_file_read(struct document *document, const struct document_node *all, const char *project)
 {
@@ -811,11 +851,15 @@ setup_file_read(struct document *document, const struct document_node *all, cons
     if (root != NULL && root->next != NULL) {
         document_refuse(document, root->next, "a second document; allowed: one");
     }
+    if (har_is_root(root)) {
+        read_har(&reader, root);
+        return reader.setup;
+    }
     document_allow(
         document,
         root,
         "bigquery bigtable spanner firestore datastore postgres mysql mongodb redis elasticsearch "
-        "objects secrets http grpc kafka schema_registry programs");
+        "objects secrets http har grpc kafka schema_registry programs");
     read_other_databases(&reader, root);
     for (size_t i = 0; i < ARRAY_COUNT(sections); i++) {
         const struct document_node *section = document_get(document, root, sections[i].key);
@@ -825,5 +869,6 @@ setup_file_read(struct document *document, const struct document_node *all, cons
             sections[i].read(&reader, node);
         }
     }
+    read_named_har(&reader, document_get(document, root, "har"));
     return reader.setup;
 }
