@@ -254,7 +254,9 @@ bool option_is_of_command(enum option_id id, const char *command)
     if (strcmp(command, "fuzz") == 0 && words_contain(commands, BYTES_LITERAL("check"))) {
         return !words_contain(CHOOSE_RUNS, bytes_of_text(texts[id].name));
     }
-    return words_contain(commands, bytes_of_text(command));
+    return words_contain(commands, bytes_of_text(command)) ||
+           (strcmp(command, "debug") == 0 && words_contain(commands, BYTES_LITERAL("replay")) &&
+            words_contain(commands, BYTES_LITERAL("explain")));
 }
 
 void options_of_command(const char *command, enum option_id allowed[OPTION_COUNT])

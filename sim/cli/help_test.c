@@ -26,7 +26,7 @@ static void the_short_help_fits_a_screen_and_each_kind_has_its_own(void **state)
 static void the_overview_has_the_everyday_commands_and_points_to_the_rest(void **state)
 {
     workshop_must(*state, "$SINKPROOF help | awk '/^  [^ ]/ { print $1 }' | xargs echo =", 0);
-    workshop_says(*state, "= init check show accept replay new-sink help\n");
+    workshop_says(*state, "= init check show debug accept replay new-sink help\n");
     workshop_must(*state, "$SINKPROOF help | grep '^sinkproof help all '", 0);
     workshop_must(*state, "$SINKPROOF help all | grep '^  serve '", 0);
 }

@@ -2,6 +2,7 @@
 #include "scenarios/read/services/catalogue.h"
 #include "sim/check/base/choice.h"
 #include "sim/check/subject.h"
+#include "sim/cli/debug_line.h"
 #include "sim/cli/help.h"
 #include "sim/hosted/engines/connect.h"
 #include "sim/hosted/engines/fetched_jars.h"
@@ -48,6 +49,12 @@ static const struct command commands[] = {
      0,
      ANY_NUMBER,
      command_show},
+    {"debug",
+     "ID|FAILURE.json [-- COMMAND...]",
+     "repeat a finding's run, and stop in a debugger at the step that decides it",
+     1,
+     ANY_NUMBER,
+     command_debug},
     {"accept",
      "ID... REASON",
      "accept findings of the last check, or answer its questions",
@@ -184,7 +191,8 @@ static bool makes_check(const struct command *command)
 }
 
 /* The overview leads with these. The other commands are for scenarios and sinks in C. */
-static const char *const everyday[] = {"init", "check", "show", "accept", "replay", "new-sink"};
+static const char *const everyday[] = {
+    "init", "check", "show", "debug", "accept", "replay", "new-sink"};
 
 static bool is_everyday(const struct command *command)
 {
@@ -319,7 +327,8 @@ take_worker(const struct command *command, struct text_pool *texts, struct optio
 {
     const bool has_subject = makes_check(command) || command->run == command_timing;
     const bool has_one_file = command->run == command_shrink || command->run == command_explain;
-    if (!has_subject && !has_one_file && command->run != command_replay) {
+    if (!has_subject && !has_one_file && command->run != command_replay &&
+        command->run != command_debug) {
         return NULL;
     }
     const char *problem = worker_flags_take(texts, options, has_subject);
@@ -480,6 +489,9 @@ static enum status dispatch(size_t count, const char **words, const char *progra
     }
     if (command->run == command_matrix) {
         return project_matrix_run(&line, run_line);
+    }
+    if (command->run == command_debug) {
+        return debug_line_run(&line, run_line);
     }
     const bool repeats = command->run == command_replay || command->run == command_shrink ||
                          command->run == command_explain;

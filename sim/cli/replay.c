@@ -5,6 +5,7 @@
 #include "reports/text.h"
 #include "sim/check/findings/saved.h"
 #include "sim/claims/plots/recovery_plots.h"
+#include "sim/cli/debug.h"
 #include "sim/cli/replay_archive.h"
 #include "sim/cli/replay_inspect.h"
 #include "sim/os/words.h"
@@ -34,6 +35,7 @@
 
 struct replay {
     struct session *session;
+    struct debug *debug;
     const char *word;
     struct scenario *scenario;
     struct reproducer *reproducer;
@@ -358,7 +360,7 @@ static enum status replay_and_judge(const struct replay *replay)
 {
     const struct options *options = replay->session->options;
     uint64_t digest = 0;
-    const bool repeats = is_run_twice(replay);
+    const bool repeats = is_run_twice(replay) && !debug_is_wanted(replay->debug);
     const enum status status = repeats ? run_guarded(replay, &digest) : STATUS_OK;
     if (status != STATUS_OK) {
         return status;
@@ -366,12 +368,17 @@ static enum status replay_and_judge(const struct replay *replay)
     inspection_prepare(replay->session);
     const struct run_request request = request_of(replay, FILL_SECOND);
     const struct result *result = reproducer_run(replay->reproducer, &request);
+    const enum status debugged =
+        debug_repeat(replay->debug, replay->session, replay->reproducer, &request);
     print_trace(replay);
     if (options->until_event > 0 && result->end == RUN_END_NONE && result->verdict != RUN_REFUSED) {
         print_stop(replay, result->ended_at);
         return STATUS_OK;
     }
     print_result(replay, result);
+    if (debugged != STATUS_OK) {
+        return debugged;
+    }
     if (repeats && result->digest != digest) {
         (void)printf("  nondeterminism: run again it gives digest 0x%016" PRIx64 "\n", digest);
         return STATUS_NONDETERMINISM;
@@ -471,9 +478,13 @@ static enum status draw(const struct replay *replay)
 
 static enum status replay_one(const struct options *options)
 {
-    struct session session;
-    struct replay replay = {.session = &session, .word = options->arguments[0]};
-    enum status status = session_open(&session, options);
+    struct session session = {0};
+    struct debug debug;
+    struct replay replay = {.session = &session, .debug = &debug, .word = options->arguments[0]};
+    enum status status = debug_open(&debug, options);
+    if (status == STATUS_OK) {
+        status = session_open(&session, &debug.options);
+    }
     if (status == STATUS_OK) {
         status = load(&replay);
     }
@@ -507,6 +518,7 @@ static enum status replay_one(const struct options *options)
         scenario_destroy(replay.scenario);
     }
     session_close(&session);
+    debug_close(&debug);
     return status;
 }
 

@@ -70,8 +70,7 @@ replay_inspect(struct session *session, struct reproducer *reproducer, const cha
 {
     const struct options *options = session->options;
     const struct result *result = reproducer_result(reproducer);
-    if (options->html == NULL &&
-        (session->hosted_or_null == NULL || options->given[OPTION_DEBUG_PORT])) {
+    if (options->html == NULL && (session->hosted_or_null == NULL || options->at != NULL)) {
         return STATUS_OK;
     }
     const char *doubt = result->verdict == RUN_LIMIT || result->verdict == RUN_REFUSED

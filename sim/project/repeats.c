@@ -2,7 +2,6 @@
 
 #include "sim/os/complain.h"
 #include "sim/os/files.h"
-#include "sim/os/words.h"
 
 #include <string.h>
 
@@ -36,7 +35,7 @@ list_words(const struct request *request, const struct project_check *check, str
                                  request->name_count * sizeof(*request->names)});
     for (const struct project_flag *flag = check->flags; flag != NULL; flag = flag->next) {
         if (request_keeps(request, flag) && request_shapes_runs(check, flag->id) &&
-            words_contain(option_text(flag->id)->commands, bytes_of_text(line->command)) &&
+            option_is_of_command(flag->id, line->command) &&
             (!has_program || flag->id == OPTION_DEFINE)) {
             request_add_flag(request, *flag, words);
         }

@@ -20,6 +20,7 @@ struct command {
 command_function command_accept;
 command_function command_bench;
 command_function command_check;
+command_function command_debug;
 command_function command_diff;
 command_function command_digests;
 command_function command_explore;

@@ -30,7 +30,6 @@
 #include "sim/sweep/line_coverage.h"
 #include "sim/worker/worker.h"
 
-#include <inttypes.h>
 #include <stdlib.h>
 #include <unistd.h>
 
@@ -116,6 +115,21 @@ void hosted_want_fresh_child(struct hosted *hosted)
                           !hosted->child.was_kept && !sides_were_kept(hosted);
     hosted->wants_cold = !is_fresh && hosted->worker_or_null == NULL;
     hosted->is_worn |= hosted->wants_cold;
+}
+
+void hosted_begin_debugging(struct hosted *hosted, struct debugger *debugger)
+{
+    hosted->hang_after = 0;
+    hosted->launch.debugger_or_null = debugger;
+    hosted_want_fresh_child(hosted);
+    hosted->is_worn = hosted->worker_or_null == NULL;
+    worker_lift_time_limit(hosted);
+}
+
+void hosted_end_debugging(struct hosted *hosted)
+{
+    hosted->launch.debugger_or_null = NULL;
+    stop(hosted);
 }
 
 static void begin(void *context, struct world *world)
@@ -307,7 +321,7 @@ bool hosted_is_named(const struct options *options, const char *name)
 void hosted_adjust(struct options *options, const char *name_or_null)
 {
     if (name_or_null != NULL && hosted_is_named(options, name_or_null)) {
-        options->hosted_hang_after = options->given[OPTION_DEBUG_PORT] ? 0 : options->hang_after;
+        options->hosted_hang_after = options->hang_after;
         options->hang_after = DAYS(1);
     }
 }
@@ -318,9 +332,6 @@ static enum status describe(struct hosted *hosted, const struct options *options
     const char *problem =
         launch_prepare(&hosted->texts, options, engine_of(options, options->sink), &hosted->launch);
     problem = problem != NULL ? problem : sides_prepare(hosted, options);
-    if (problem == NULL && options->given[OPTION_DEBUG_PORT]) {
-        complain("waiting for a debugger on 127.0.0.1:%" PRIu64, options->debug_port);
-    }
     json_t *hello = problem == NULL ? start(hosted) : NULL;
     real_server_choose(options, hello);
     problem = hello == NULL ? problem : hosted_type_read(&hosted->texts, hello, &hosted->type);

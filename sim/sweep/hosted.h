@@ -18,6 +18,7 @@
 #include "sim/os/status.h"
 #include "sinks/sink.h"
 
+struct debugger;
 struct hosted;
 
 /* Whether the name of a sink is one that an engine claims. */
@@ -36,6 +37,11 @@ void hosted_ensure_started(struct hosted *hosted);
 
 /* Between runs: make the next one in a child that has made no other. */
 void hosted_want_fresh_child(struct hosted *hosted);
+
+/* Between runs: let the next ones stop for a debugger, in new processes without a time limit; and end those
+ * processes. The debugger is borrowed until then. */
+void hosted_begin_debugging(struct hosted *hosted, struct debugger *debugger);
+void hosted_end_debugging(struct hosted *hosted);
 
 /* Have spares (spares.h) wait for a process that is forked later and opens options->sink, and for its workers. */
 void hosted_stock_spares(const struct options *options);

@@ -6,6 +6,7 @@
 #include "sim/os/words.h"
 
 #include <fcntl.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -67,10 +68,15 @@ call_log_add(struct call_log *log, struct bytes text, struct feed_reader process
     struct text_pool scratch = {0};
     const char *here = path_whole(&scratch, "");
     struct bytes rest = text;
+    uint64_t printed = 0;
     while (rest.size > 0 && memchr(rest.data, '\n', rest.size) != NULL) {
         struct bytes line = words_split(&rest, '\n');
         const struct bytes what = words_split(&line, '\t');
         const struct bytes numbers = words_split(&line, '\t');
+        if (words_equal(what, "printed")) {
+            printed = strtoull(text_copy(&scratch, numbers), NULL, 10);
+            continue;
+        }
         const bool is_statement = words_equal(what, "execute");
         struct logged_call *call = BUFFER_ADD(&log->calls, struct logged_call);
         *call = (struct logged_call){.role = is_statement ? CALL_ROLE_WRITE : role_of(what),
@@ -79,7 +85,9 @@ call_log_add(struct call_log *log, struct bytes text, struct feed_reader process
                                      .numbers = text_copy(&log->texts, numbers),
                                      .frames = copy_frames(&log->texts, line, here),
                                      .process = process,
-                                     .position = position};
+                                     .position = position,
+                                     .printed = printed};
+        printed = 0;
         if (call->role == CALL_ROLE_WRITE) {
             keep_write(log, call);
         }

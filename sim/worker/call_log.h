@@ -3,7 +3,9 @@
  *
  *   what      the path of a gRPC or HTTP request that the call sends itself, or the word of another role
  *   numbers   the long numbers in its data, among which are the markers of its rows
- *   frames    any number of "FILE:LINE (FUNCTION)", the innermost first */
+ *   frames    any number of "FILE:LINE (FUNCTION)", the innermost first
+ *
+ * If the process has printed since its last call, the line "printed", a tab and the size of its output goes first. */
 #ifndef SIM_WORKER_CALL_LOG_H
 #define SIM_WORKER_CALL_LOG_H
 
@@ -32,6 +34,7 @@ struct logged_call {
     const char *frames;
     struct feed_reader process;
     uint32_t position;    /* of the journal's next entry */
+    uint64_t printed;     /* the size of its process's output, if that has grown; or 0 */
     bool is_queued;       /* a write that its client sends later */
                           /* Of a request. */
     uint64_t input_call;  /* 0 until it has arrived */
@@ -55,7 +58,7 @@ struct call_log_reader {
     struct feed_reader process;
     size_t offset;
     uint64_t input_call; /* that is being handled */
-    size_t output_taken; /* of the process's output; see output_aside.h */
+    size_t output_taken; /* of the process's output; see program_actions.h */
 };
 
 /* Forget the calls of the last run. */

@@ -25,6 +25,7 @@ struct worker_flags {
     const char *const
         *archived_words_or_null; /* the command, if `words` names the history of an archive */
     bool repeats_run;            /* the command replays, shrinks or explains a saved failure */
+    bool is_debugged;            /* by `debug`, or `replay --debug-port` */
     bool shows_details;          /* --verbose, or a long report */
     const char *out;             /* the folder for saved files */
     struct bytes history; /* the content of the file that stands in for the command; or empty */

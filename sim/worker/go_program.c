@@ -10,8 +10,11 @@
 #define BUILT "built "
 
 /* Returns NULL, or why it cannot be built. */
-static const char *rebuild(struct text_pool *pool, bool counts_lines, const char **program)
+static const char *rebuild(struct text_pool *pool, enum go_probes probes, const char **program)
 {
+    static const char *const probe_flags[] = {[GO_PROBES_NONE] = "-probes=none",
+                                              [GO_PROBES_LINES] = "-probes=lines",
+                                              [GO_PROBES_STOPS] = "-probes=stops"};
     const char *tool = launch_go_tool(pool);
     if (tool == NULL || program_on_path(pool, "go") == NULL) {
         return tool == NULL ? "sinkproof's files for Go are missing" : "Go is not installed";
@@ -25,7 +28,7 @@ static const char *rebuild(struct text_pool *pool, bool counts_lines, const char
                                  text_format(pool, "%s/proof.go", tool),
                                  text_format(pool, "%s/overlay.go", tool),
                                  text_format(pool, "%s/instrument.go", tool),
-                                 counts_lines ? "-lines=true" : "-lines=false",
+                                 probe_flags[probes],
                                  text_format(pool, "%s/_added", tool),
                                  *program,
                                  NULL};
@@ -43,7 +46,7 @@ static const char *rebuild(struct text_pool *pool, bool counts_lines, const char
 }
 
 struct go_command
-go_program_rebuild(struct text_pool *pool, const char *const *words, bool counts_lines)
+go_program_rebuild(struct text_pool *pool, const char *const *words, enum go_probes probes)
 {
     size_t count = 0;
     while (words[count] != NULL) {
@@ -59,7 +62,7 @@ go_program_rebuild(struct text_pool *pool, const char *const *words, bool counts
         if (program == NULL || program_kind_of_file(pool, program) != PROGRAM_GO) {
             continue;
         }
-        const char *refusal = rebuild(pool, counts_lines, &program);
+        const char *refusal = rebuild(pool, probes, &program);
         if (refusal != NULL) {
             return (struct go_command){words, .refusal_or_null = refusal};
         }

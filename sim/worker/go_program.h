@@ -11,8 +11,15 @@ struct go_command {
     const char *refusal_or_null; /* why a Go program in it needs real time */
 };
 
+/* What is put before each statement of its own code. */
+enum go_probes {
+    GO_PROBES_NONE = 0,
+    GO_PROBES_LINES, /* record which lines run */
+    GO_PROBES_STOPS, /* stop for Delve, for which the program also keeps its symbols and variables */
+};
+
 /* Replace each Go program that a command names. If one cannot be built, the command stays whole. */
 struct go_command
-go_program_rebuild(struct text_pool *pool, const char *const *words, bool counts_lines);
+go_program_rebuild(struct text_pool *pool, const char *const *words, enum go_probes probes);
 
 #endif

@@ -12,9 +12,10 @@
 #include "sim/process/driver/timer_grid.h"
 #include "sim/worker/databases/databases.h"
 #include "sim/worker/databases/state.h"
+#include "sim/worker/debugging.h"
 #include "sim/worker/exit_trace.h"
 #include "sim/worker/network.h"
-#include "sim/worker/output_aside.h"
+#include "sim/worker/program_actions.h"
 #include "sim/worker/surroundings/fixed_calls.h"
 #include "sim/worker/surroundings/responses.h"
 #include "sim/worker/transport_events.h"
@@ -335,18 +336,14 @@ static void read_files(struct instance *instance)
     const struct world *world = hosted_of(instance)->run.world;
     struct call_log_reader *reader = &instance->run.call_log;
     struct text_pool texts = {0};
-    struct bytes output = {0};
+    const uint32_t known_calls = BUFFER_COUNT(&reader->log->calls, struct logged_call);
     call_log_read(
         reader, world, worker_history_news(history, SIGHT_CALLS, call_log_news(reader, &texts)));
     flink_channel_read(&instance->run.channel, history);
     if (is_real(instance)) {
-        output = output_aside_news(world,
-                                   worker_program_log_file(instance->program_or_null),
-                                   &reader->output_taken,
-                                   &texts);
         trial_record_show(&instance->worker->trial_record, world, instance->program_or_null);
     }
-    output_aside_add(world, reader->process, worker_history_news(history, SIGHT_ASIDE, output));
+    program_actions_read(instance, known_calls);
     text_pool_fini(&texts);
 }
 
@@ -362,6 +359,7 @@ static void run_program(struct instance *instance, program_step *run)
         clock.wall_shift += flink_job_clock_jump(feed_of(hosted_of(instance)->run.world));
     }
     worker_network_update(instance);
+    worker_debugging_update(instance);
     struct worker_stop stop = is_real(instance) ? run(instance->program_or_null, clock)
                                                 : (struct worker_stop){.deadline = TIME_NEVER};
     if (history->is_in_virtual_time) {

@@ -146,7 +146,10 @@ static const char *make_process(struct worker_program *program, struct process_p
     if (problem != NULL) {
         return problem;
     }
-    switch (program->start) {
+    /* A JVM can load the agent for debuggers only at its start. */
+    const bool needs_agent =
+        program->spawn.attendant.is_watching && !program->spawn.command->target.is_python;
+    switch (needs_agent ? START_COMMAND : program->start) {
     case START_COMMAND:
         return spawn_start(&program->spawn, 0, &program->tree);
     case START_FROM_OWN_SERVER:
@@ -233,11 +236,36 @@ static struct worker_stop run_tree(struct worker_program *program,
                : stop;
 }
 
+void worker_program_debug(struct worker_program *program,
+                          struct debugger *debugger,
+                          bool is_watched,
+                          uint32_t step_count)
+{
+    struct spawn *spawn = &program->spawn;
+    if (spawn->attendant.debugger_or_null == NULL) {
+        attendant_start(
+            &spawn->attendant,
+            (struct attendant_settings){
+                debugger, spawn->confinement, spawn->command->shim_or_null, is_watched});
+    }
+    attendant_see_steps(&spawn->attendant, step_count);
+}
+
+static void end_processes(struct worker_program *program)
+{
+    if (program->rehearsal.is_on) {
+        origins_end_rehearsal(origins_of(program));
+    }
+    program->rehearsal.is_on = false;
+    program->rehearsal.is_terminated = false;
+    process_tree_kill(&program->tree);
+}
+
 struct worker_stop worker_program_start(struct worker_program *program, struct worker_clock clock)
 {
     const struct process_patience patience = {
         spawn_limit(program->spawn.command), goes_on, program};
-    worker_program_kill(program);
+    end_processes(program);
     const char *problem = make_process(program, patience);
     if (problem != NULL) {
         return give_up(program, WORKER_HAS_PROBLEM, problem);
@@ -278,12 +306,8 @@ void worker_program_terminate(struct worker_program *program)
 
 void worker_program_kill(struct worker_program *program)
 {
-    if (program->rehearsal.is_on) {
-        origins_end_rehearsal(origins_of(program));
-    }
-    program->rehearsal.is_on = false;
-    program->rehearsal.is_terminated = false;
-    process_tree_kill(&program->tree);
+    end_processes(program);
+    attendant_stop(&program->spawn.attendant);
 }
 
 const char *worker_program_log(const struct worker_program *program,

@@ -73,6 +73,14 @@ void worker_program_set_hooks(struct worker_program *program, struct process_hoo
 /* The next start finds its volumes as they were before the check. */
 void worker_program_begin_run(struct worker_program *program);
 
+/* In a run that is debugged, call this before each start and each run, with the number of steps in the journal.
+ * The attempt that is watched stops where the debugger says. */
+struct debugger;
+void worker_program_debug(struct worker_program *program,
+                          struct debugger *debugger,
+                          bool is_watched,
+                          uint32_t step_count);
+
 /* Each returns when all threads of all its processes wait. In real time it returns at once. */
 struct worker_stop worker_program_start(struct worker_program *program, struct worker_clock clock);
 struct worker_stop worker_program_run(struct worker_program *program, struct worker_clock clock);

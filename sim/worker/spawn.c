@@ -206,6 +206,9 @@ static void add_shim_settings(const struct spawn *spawn, struct environment *env
     environment_add_java_flags(environment, JAVA_FLAGS);
     environment_add_virtual_time(environment, spawn->command->shim_or_null);
     environment_keep(environment, CALL_LOG_VARIABLE, spawn->calls);
+    /* A fork server must know the folder before any run is debugged. */
+    environment_keep(
+        environment, ATTENDANT_VARIABLE, attendant_folder(&environment->texts, spawn->confinement));
     const char *script = launch_node_script(&environment->texts);
     if (script != NULL) {
         environment_prepend(environment,
@@ -289,6 +292,9 @@ const char *spawn_start(struct spawn *spawn, int control, struct process_tree *t
         environment_set(&environment,
                         SHIM_FORK_SERVER_VARIABLE,
                         text_format(&environment.texts, "%d", PROCESS_CONTROL_DESCRIPTOR));
+    } else if (spawn->attendant.is_watching) {
+        attendant_add_variables(
+            &spawn->attendant, launch_node_debugger(&environment.texts), &environment);
     }
     const struct process_launch launch = {.words = words_of(spawn, &environment.texts),
                                           .file_or_null = spawn->command->target.file_or_null,

@@ -3,6 +3,7 @@
 #define SIM_WORKER_SPAWN_H
 
 #include "sim/os/temporary_folder.h"
+#include "sim/process/debugger/attendant.h"
 #include "sim/process/driver/process_tree.h"
 #include "sim/worker/program.h"
 
@@ -17,6 +18,7 @@ struct spawn {
     struct confinement *confinement;
     int log;
     /* set by the caller */
+    struct attendant attendant; /* of the attempt, in a run that is debugged */
     bool may_change_namespaces; /* it keeps the capabilities for that; see forks/origins.h */
     /* private */
     struct temporary_folder folder;

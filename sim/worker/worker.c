@@ -165,7 +165,11 @@ static const char *prepare(struct worker *worker, const struct worker_flags *fla
                                                : engine_variable("SINKPROOF_REAL_TIME")[0] != '\0';
     worker->go = worker->terms.is_in_real_time || is_replay
                      ? (struct go_command){flags->words, .refusal_or_null = why}
-                     : go_program_rebuild(pool, flags->words, !flags->avoids_probes);
+                     : go_program_rebuild(pool,
+                                          flags->words,
+                                          flags->is_debugged     ? GO_PROBES_STOPS
+                                          : flags->avoids_probes ? GO_PROBES_NONE
+                                                                 : GO_PROBES_LINES);
     worker->terms.is_in_real_time =
         worker->terms.is_in_real_time || worker->go.refusal_or_null != NULL ||
         (!is_replay && launcher_needs_real_time(pool, worker->go.words[0]));
@@ -263,6 +267,13 @@ const char *worker_servers(struct text_pool *pool, const struct hosted *hosted_o
     return hosted_or_null == NULL || hosted_or_null->worker_or_null == NULL
                ? NULL
                : databases_versions(hosted_or_null->worker_or_null->resources.databases, pool);
+}
+
+void worker_lift_time_limit(struct hosted *hosted)
+{
+    if (hosted->worker_or_null != NULL) {
+        hosted->worker_or_null->command.hang_after = 0;
+    }
 }
 
 bool worker_is_in_real_time(const struct hosted *hosted_or_null)

@@ -35,6 +35,9 @@ void worker_close(struct hosted *hosted);
 /* The real servers that it uses, with their versions; NULL if it is no worker, or uses none. */
 const char *worker_servers(struct text_pool *pool, const struct hosted *hosted_or_null);
 
+/* If it is a worker, let its processes take any real time from now on. */
+void worker_lift_time_limit(struct hosted *hosted);
+
 /* Whether its runs do not repeat. The last one of this process can then be saved as a history. */
 bool worker_is_in_real_time(const struct hosted *hosted_or_null);
 MUST_USE enum err worker_write_history(const struct hosted *hosted, const char *path);

@@ -51,7 +51,7 @@ install: $(BINARY) $(ARCHIVES) $$(SHIM) $$(WHEEL) $$(INSTALLED_JAVA) ## under PR
 	rm -f "$(ROOT)"/lib/sinkproof/python/*.whl
 	install -D -m 644 -t "$(ROOT)/lib/sinkproof/python" $(WHEEL)
 	install -D -m 644 -t "$(ROOT)/lib/sinkproof" $(SHIM) $(SERVER_CLOCK) $(INSTALLED_JAVA) $(INSTALLED_JAVA:.jar=.pom)
-	install -D -m 644 -t "$(ROOT)/lib/sinkproof" sim/guest/node/worker.cjs
+	install -D -m 644 -t "$(ROOT)/lib/sinkproof" sim/guest/node/worker.cjs sim/guest/node/debugger.cjs
 	cp -R sim/guest/go "$(ROOT)/lib/sinkproof"
 	install -D -m 755 $(BINARY) "$(ROOT)/bin/sinkproof"
 	$(quiet)page=$$(tools/man $(BINARY)) && printf '%s\n' "$$page" | \

@@ -1,6 +1,7 @@
 /* Entries with a detail or a name are worded here, all others by the journal's own sentences. */
 #include "reports/story/journal/trace_text.h"
 
+#include "reports/story/journal/actions.h"
 #include "reports/story/journal/engine_text.h"
 #include "reports/story/journal/message_text.h"
 #include "reports/story/journal/phrase.h"
@@ -588,15 +589,20 @@ const char *trace_actor(const struct traced_run *run, uint32_t position)
     return remarked(run, trace_lane(run, position), trace_sender(run, position));
 }
 
+static const char *time_text(const struct traced_run *run, nanos time)
+{
+    uint8_t text[SENTENCE_SIZE];
+    struct byte_writer writer;
+    byte_writer_init(&writer, text, sizeof text);
+    journal_write_time(&writer, time);
+    return text_copy(run->texts, byte_writer_view(&writer));
+}
+
 static const char *line_with(const struct traced_run *run, uint32_t position, const char *sentence)
 {
-    uint8_t time[SENTENCE_SIZE];
-    struct byte_writer writer;
-    byte_writer_init(&writer, time, sizeof time);
-    journal_write_time(&writer, trace_entry(run, position)->time);
     return text_format(run->texts,
                        "%s  %s: %s",
-                       text_copy(run->texts, byte_writer_view(&writer)),
+                       time_text(run, trace_entry(run, position)->time),
                        trace_actor(run, position),
                        sentence);
 }
@@ -666,15 +672,47 @@ static const char *range_line(const struct traced_run *run, uint32_t first, uint
     return line_with(run, first, by_request(run, effect, entry->request));
 }
 
+/* Output takes a line of the trace for each of its own. */
+static void print_action(const struct traced_run *run, const struct action *action, FILE *file)
+{
+    struct text_pool texts = {0};
+    const struct traced_run own = {&texts, run->world, run->transcript_or_null};
+    for (struct bytes rest = action->text; rest.size > 0;) {
+        (void)fprintf(file,
+                      "     %s  %s: %s%s\n",
+                      time_text(&own, action->time),
+                      actions_actor(&own, action),
+                      action->is_output ? "prints: " : "",
+                      transcript_long_line(&texts, words_split(&rest, '\n')));
+    }
+    text_pool_fini(&texts);
+}
+
+/* Those from *next on that precede an entry. */
+static void print_actions(
+    const struct traced_run *run, uint32_t entry, bool are_shown, uint32_t *next, FILE *file)
+{
+    const struct transcript *transcript = run->transcript_or_null;
+    for (; transcript != NULL && *next < transcript->action_count &&
+           transcript->actions[*next].position <= entry;
+         (*next)++) {
+        if (are_shown) {
+            print_action(run, &transcript->actions[*next], file);
+        }
+    }
+}
+
 void trace_print(const struct traced_run *run, const bool *selected_or_null, FILE *file)
 {
     const uint32_t count = run->world->journal->count;
     uint32_t last = 0;
+    uint32_t action = 0;
     for (uint32_t at = journal_first(run->world->journal); at < count; at = last + 1) {
         /* A trace may have millions of lines, so each has a pool of its own. */
         struct text_pool texts = {0};
         const struct traced_run line = {&texts, run->world, run->transcript_or_null};
         last = at;
+        print_actions(run, at, selected_or_null == NULL, &action, file);
         /* A hosted sink has no failure policy of the engine's. */
         const bool is_idle =
             is_hosted(run) && lane_kind_of(trace_entry(run, at)->lane) == LANE_POLICY;
@@ -700,6 +738,7 @@ void trace_print(const struct traced_run *run, const bool *selected_or_null, FIL
         }
         text_pool_fini(&texts);
     }
+    print_actions(run, count, selected_or_null == NULL, &action, file);
     if (run->transcript_or_null != NULL && run->transcript_or_null->is_full) {
         (void)fprintf(file,
                       "(the fields of later requests exceeded %zu MiB and are left out)\n",

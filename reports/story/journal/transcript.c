@@ -348,6 +348,8 @@ struct transcript *transcript_init(void *memory, const struct source_log *log)
     transcript->warnings = (void *)((char *)memory + transcript->free_end);
     transcript->free_end -= TRANSCRIPT_ASIDES * sizeof *transcript->asides;
     transcript->asides = (void *)((char *)memory + transcript->free_end);
+    transcript->free_end -= TRANSCRIPT_ACTIONS * sizeof *transcript->actions;
+    transcript->actions = (void *)((char *)memory + transcript->free_end);
     return transcript;
 }
 
@@ -374,6 +376,18 @@ void transcript_add_aside(const struct world *world, struct aside aside)
     aside.text.data = keep(transcript, aside.text.data, aside.text.size);
     if (aside.text.data != NULL) {
         transcript->asides[transcript->aside_count++] = aside;
+    }
+}
+
+/* A diagnosis needs the asides, so the actions stop earlier. */
+void transcript_add_action(const struct world *world, struct action action)
+{
+    struct transcript *transcript = (struct transcript *)world->observer_or_null;
+    if (transcript_takes_asides(world) && transcript->action_count < TRANSCRIPT_ACTIONS &&
+        transcript->free_end > TRANSCRIPT_SIZE / 4 * 3) {
+        action.position = world->journal->count;
+        action.text.data = keep(transcript, action.text.data, action.text.size);
+        transcript->actions[transcript->action_count++] = action;
     }
 }
 

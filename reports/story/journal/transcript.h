@@ -71,6 +71,19 @@ struct aside {
     uint32_t position; /* of the next journal entry; transcript_add_aside sets it */
 };
 
+#define TRANSCRIPT_ACTIONS 16384u
+
+/* A call of a client, or output; see actions.h. Only the words of a report use these. */
+struct action {
+    nanos time;
+    lane lane; /* 0 for a sink, whose operators share a process */
+    uint16_t attempt;
+    record_id record; /* if it is about exactly one */
+    bool is_output;
+    struct bytes text; /* whole lines of output, or the sentence of a call */
+    uint32_t position; /* of the next journal entry; transcript_add_action sets it */
+};
+
 struct transcript {
     struct world_observer observer; /* for run_request or world */
     const struct source_log *log;
@@ -83,6 +96,8 @@ struct transcript {
     struct world_reading readings[TRANSCRIPT_READINGS];
     uint32_t warning_count;
     struct transcript_warning *warnings; /* the first of the run */
+    uint32_t action_count;
+    struct action *actions; /* the first of the run */
     uint32_t aside_count;
     struct aside *asides;        /* the first of the run */
     struct judge_log violations; /* for run_request */
@@ -104,6 +119,7 @@ struct transcript *transcript_of_run_or_null(const struct world *world);
 /* Whether a run keeps a transcript with room for asides. If not, adding one does nothing. The text is copied. */
 bool transcript_takes_asides(const struct world *world);
 void transcript_add_aside(const struct world *world, struct aside aside);
+void transcript_add_action(const struct world *world, struct action action);
 
 /* The detail of a journal entry; an empty one if there is none. */
 const struct transcript_detail *transcript_at(const struct transcript *transcript_or_null,

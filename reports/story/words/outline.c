@@ -1,6 +1,7 @@
 #include "reports/story/words/outline.h"
 
 #include "reports/story/facts/triggers.h"
+#include "reports/story/journal/actions.h"
 #include "reports/story/journal/asides.h"
 #include "reports/story/journal/message_text.h"
 #include "reports/story/journal/stack_trace.h"
@@ -13,6 +14,8 @@
 #include <string.h>
 
 #define STEP_COLUMNS 85u
+#define OUTPUT_RANK  3u
+#define CALL_RANK    5u
 #define SHORT_TAPE   6u /* a longer one has not been shrunk, so not all of its choices matter */
 
 /* --- which steps ------------------------------------------------------------------------------- */
@@ -252,6 +255,50 @@ static void keep(char target[OUTLINE_TEXT_SIZE], const char *text)
     (void)snprintf(target, OUTLINE_TEXT_SIZE, "%s", text);
 }
 
+/* Insert it before the step `at`. */
+static void add_action(const struct traced_run *run,
+                       const struct action *action,
+                       uint32_t at,
+                       uint32_t rank,
+                       struct outline *outline)
+{
+    rank = rank < outline->step_count ? rank : outline->step_count;
+    struct outline_step *step = &outline->steps[at];
+    memmove(step + 1, step, (outline->step_count++ - at) * sizeof *step);
+    for (uint32_t i = 0; i < outline->step_count; i++) {
+        outline->steps[i].rank += outline->steps[i].rank >= rank;
+    }
+    outline->steps_in_chain++;
+    *step = (struct outline_step){action->time, rank, ""};
+    keep(step->text,
+         text_format(
+             run->texts, "%s: %s", actions_actor(run, action), actions_sentence(run, action)));
+}
+
+/* What the program did around the deciding step, which is the step `at`. Even the shortest report has room for
+ * its output. Only the call behind that step takes the place of another. */
+static void add_actions(const struct traced_run *run,
+                        struct action_range range,
+                        uint32_t at,
+                        struct outline *outline)
+{
+    const bool *is_chosen = actions_choose(run, range);
+    uint32_t added = 0;
+    uint32_t output_rank = OUTPUT_RANK;
+    const struct action *all = run->transcript_or_null->actions;
+    const uint32_t count = run->transcript_or_null->action_count;
+    for (uint32_t i = 0; i < count; i++) {
+        if (is_chosen[i]) {
+            const bool is_later = all[i].position > range.decisive;
+            const bool decides =
+                !is_later && (i + 1 == count || all[i + 1].position > range.decisive);
+            const uint32_t rank = all[i].is_output ? output_rank : decides ? CALL_RANK : UINT32_MAX;
+            add_action(run, &all[i], at + added++ + is_later, rank, outline);
+            output_rank = all[i].is_output ? CALL_RANK + 2 : output_rank;
+        }
+    }
+}
+
 static void make_steps(const struct traced_run *run,
                        const struct finding *finding,
                        const struct diagnosis *diagnosis,
@@ -272,13 +319,22 @@ static void make_steps(const struct traced_run *run,
     }
     rank_steps(run, steps, count, decisive);
     outline->steps_in_chain = count;
+    struct action_range around = {0, diagnosis->position, end, diagnosis->record, OUTLINE_ACTIONS};
+    uint32_t earlier = 0;
     for (uint32_t i = 0; i < count; i++) {
         if (steps[i].rank > 0) {
+            earlier += i < decisive;
+            around.after = i < decisive ? steps[i].position : around.after;
+            around.before =
+                i > decisive && around.before == end ? steps[i].position : around.before;
             struct outline_step *step = &outline->steps[outline->step_count++];
             step->time = trace_entry(run, steps[i].position)->time;
             step->rank = steps[i].rank - 1;
             keep(step->text, step_text(run, diagnosis, &steps[i]));
         }
+    }
+    if (run->transcript_or_null != NULL && diagnosis->position < end) {
+        add_actions(run, around, earlier, outline);
     }
 }
 
@@ -372,7 +428,7 @@ static const char *copy_or_null(struct text_pool *texts, const char *text)
 const struct report_outline *outline_record(struct text_pool *texts, const struct outline *outline)
 {
     struct report_outline *record = text_memory(texts, 1, sizeof *record);
-    struct report_step *steps = text_memory(texts, OUTLINE_STEPS, sizeof *steps);
+    struct report_step *steps = text_memory(texts, ARRAY_COUNT(outline->steps), sizeof *steps);
     const char **stack = text_memory(texts, strlen(outline->stack) + 1, sizeof *stack);
     *record = (struct report_outline){
         .message = copy_or_null(texts, outline->message),

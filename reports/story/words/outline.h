@@ -8,7 +8,8 @@
 #include "reports/records.h"
 #include "reports/story/cause/diagnosis.h"
 
-#define OUTLINE_STEPS     14u
+#define OUTLINE_STEPS     14u /* of the journal */
+#define OUTLINE_ACTIONS   3u  /* of the program */
 #define OUTLINE_TEXT_SIZE 2048u
 
 /* A struct report_outline as a plain value, which may be copied between processes. */
@@ -23,7 +24,7 @@ struct outline {
         nanos time;
         uint32_t rank;
         char text[OUTLINE_TEXT_SIZE];
-    } steps[OUTLINE_STEPS];
+    } steps[OUTLINE_STEPS + OUTLINE_ACTIONS];
 };
 
 /* Fill a zeroed outline. */

@@ -1,9 +1,11 @@
 #include "reports/story/words/swimlane.h"
 
 #include "reports/story/facts/history.h"
+#include "reports/story/journal/actions.h"
 #include "reports/story/words/swimlane_words.h"
 #include "scenarios/read/services/catalogue.h"
 #include "sim/core/engine/descriptor.h"
+#include "sim/core/ledger/oracle_ledger.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -15,13 +17,15 @@
 #define ROWS_MAX       (ROWS_FIRST + ROWS_LAST + 1)
 #define REQUESTS_SHOWN 8u /* where the story is about no record */
 #define CHOICES_SHOWN  8u
+#define ACTIONS_SHOWN  8u
 #define LIVES_MAX      64u
 
 /* A line of the journal that becomes a row. */
 struct shown {
     uint32_t position;
-    uint32_t checkpoint_from; /* a row that stands for those of several checkpoints */
-    uint32_t left_out;        /* it stands for so many rows that are not shown */
+    uint32_t checkpoint_from;            /* a row that stands for those of several checkpoints */
+    uint32_t left_out;                   /* it stands for so many rows that are not shown */
+    const struct action *action_or_null; /* it stands for this, which follows that line */
 };
 
 struct maker {
@@ -259,6 +263,48 @@ static void select_rows(struct maker *maker)
     }
 }
 
+/* Put the program's actions around the decisive row, or else around the last, between the others. */
+static void add_actions(struct maker *maker)
+{
+    const struct transcript *transcript = maker->run->transcript_or_null;
+    const uint32_t decisive = maker->options->decisive;
+    const uint32_t last = maker->shown[maker->shown_count - 1].position;
+    const bool *is_chosen = actions_choose(maker->run,
+                                           (struct action_range){maker->shown[0].position,
+                                                                 decisive < last ? decisive : last,
+                                                                 last + 1,
+                                                                 maker->chain.record,
+                                                                 ACTIONS_SHOWN});
+    struct shown *all = text_memory(maker->texts, maker->shown_count + ACTIONS_SHOWN, sizeof *all);
+    uint32_t count = 0;
+    for (uint32_t row = 0, i = 0; row < maker->shown_count; row++) {
+        all[count++] = maker->shown[row];
+        const uint32_t next =
+            row + 1 < maker->shown_count ? maker->shown[row + 1].position : last + 1;
+        for (; i < transcript->action_count && transcript->actions[i].position <= next; i++) {
+            if (is_chosen[i]) {
+                all[count++] = (struct shown){transcript->actions[i].position - 1,
+                                              .action_or_null = &transcript->actions[i]};
+            }
+        }
+    }
+    maker->shown = all;
+    maker->shown_count = count;
+}
+
+/* A line in the column of a row. That of an action is the last of its process. */
+static uint32_t line_for_column(const struct maker *maker, const struct shown *shown)
+{
+    const struct action *action = shown->action_or_null;
+    uint32_t at = shown->position;
+    while (action != NULL && at > 0 &&
+           !(action->lane == 0 ? ledger_is_sink_lane(journal_at(maker->journal, at)->lane)
+                               : action->lane == journal_at(maker->journal, at)->lane)) {
+        at--;
+    }
+    return at;
+}
+
 /* --- requests ------------------------------------------------------------------------------------ */
 
 static enum report_learnt learnt_of(const struct journal_entry *entry)
@@ -281,7 +327,7 @@ static void note_request(struct maker *maker, const struct journal_entry *entry,
     struct report_request *request = &maker->requests[entry->request];
     if (entry->kind == WIRE_ISSUED) {
         request->from = maker->rows[row].lane;
-        request->to = swimlane_service_column(&maker->columns, entry->service);
+        request->to = swimlane_service_column(&maker->columns, maker->shown[row].position);
         request->sent = row;
     } else if (is_world(entry->kind) && request->effect == REPORT_NO_ROW) {
         request->effect = row;
@@ -477,7 +523,8 @@ static void walk(struct maker *maker)
     uint32_t row = 0;
     for (uint32_t i = 0; i < maker->end; i++) {
         const struct journal_entry *entry = journal_at(maker->journal, i);
-        const bool has_row = row < maker->shown_count && maker->shown[row].position == i;
+        const bool has_row = row < maker->shown_count && maker->shown[row].position == i &&
+                             maker->shown[row].action_or_null == NULL;
         if (has_row) {
             make_row(maker, row);
             if (entry->request != 0 && maker->is_followed[entry->request] &&
@@ -487,6 +534,15 @@ static void walk(struct maker *maker)
             row++;
         }
         note_life(maker, i, row);
+        for (; row < maker->shown_count && maker->shown[row].position == i; row++) {
+            const struct action *action = maker->shown[row].action_or_null;
+            CHECK(action != NULL);
+            maker->rows[row] = (struct report_row){
+                .time_ns = action->time,
+                .lane =
+                    swimlane_column(&maker->columns, line_for_column(maker, &maker->shown[row])),
+                .words = actions_sentence(maker->run, action)};
+        }
     }
 }
 
@@ -532,9 +588,12 @@ void swimlane_make(const struct traced_run *run,
     if (maker.shown_count > ROWS_MAX) {
         shorten(&maker);
     }
+    if (maker.shown_count > 0 && run->transcript_or_null != NULL) {
+        add_actions(&maker);
+    }
     swimlane_columns_init(&maker.columns, *run, maker.shown_count);
     for (uint32_t i = 0; i < maker.shown_count; i++) {
-        swimlane_columns_add(&maker.columns, maker.shown[i].position);
+        swimlane_columns_add(&maker.columns, line_for_column(&maker, &maker.shown[i]));
     }
     maker.rows = text_memory(texts, (size_t)maker.shown_count + 1, sizeof *maker.rows);
     maker.lives = text_memory(texts, LIVES_MAX, sizeof *maker.lives);

@@ -2,6 +2,7 @@
 
 #include "reports/story/facts/chain.h"
 #include "reports/story/journal/phrase.h"
+#include "reports/story/journal/search.h"
 #include "reports/story/journal/trace_text.h"
 #include "reports/story/words/operator_label.h"
 #include "reports/story/words/outline.h"
@@ -65,21 +66,23 @@ static const char *product_of(struct text_pool *texts, struct bytes word)
     return text_copy(texts, word);
 }
 
-/* All real servers are one service. The first text of each of its requests is the protocol. */
-static const char *service_name(const struct traced_run *run, uint32_t service)
+static bool is_server(const struct traced_run *run, uint32_t service)
 {
-    const char *model = run->world->services[service].type->name;
-    const char *names = "";
-    for (uint32_t at = 0; strcmp(model, "server") == 0 && at < run->world->journal->count; at++) {
-        if (trace_entry(run, at)->kind == WIRE_ISSUED && trace_entry(run, at)->service == service) {
-            const char *name = product_of(run->texts, chain_target_of(trace_message(run, at)));
-            names =
-                strstr(names, name) != NULL
-                    ? names
-                    : text_format(run->texts, "%s%s%s", names, names[0] == '\0' ? "" : ", ", name);
-        }
+    return strcmp(run->world->services[service].type->name, "server") == 0;
+}
+
+/* All real servers and APIs are one service, so a request tells which of them it goes to: its first text is the
+ * protocol, and that of HTTP begins with "METHOD HOST/". Empty for a model. */
+static const char *server_of(const struct traced_run *run, uint32_t position)
+{
+    if (!is_server(run, trace_entry(run, position)->service)) {
+        return "";
     }
-    return names[0] != '\0' ? names : product_of(run->texts, bytes_of_text(model));
+    const struct printed_message *request = trace_message(run, position);
+    const char *host = strchr(request->text, ' ');
+    return words_equal(chain_target_of(request), "http") && host != NULL
+               ? text_format(run->texts, "%.*s", (int)strcspn(host + 1, "/ "), host + 1)
+               : product_of(run->texts, chain_target_of(request));
 }
 
 /* The model of the service that delivers a worker's messages; empty if there is none. */
@@ -119,7 +122,8 @@ static const char *name_of(const struct traced_run *run, lane who)
 {
     const enum lane_kind kind = lane_kind_of(who);
     if (kind == LANE_SERVICE) {
-        return service_name(run, lane_index_of(who));
+        return product_of(run->texts,
+                          bytes_of_text(run->world->services[lane_index_of(who)].type->name));
     }
     if (kind == LANE_SOURCE && source_model(run)[0] != '\0' &&
         phrase_source(run) != FEED_FUNCTION) {
@@ -169,6 +173,19 @@ static lane lane_of_entry(const struct traced_run *run, uint32_t position)
                                                   : lane_make(LANE_WRITER, lane_index_of(who));
 }
 
+/* What a real server does is in the column of the request that it does it for. */
+static const char *sender_of(const struct traced_run *run, uint32_t position)
+{
+    const struct journal_entry *entry = trace_entry(run, position);
+    if (lane_kind_of(entry->lane) != LANE_SERVICE) {
+        return trace_sender(run, position);
+    }
+    const uint32_t issued = LAST(run, 0, position, .kind = WIRE_ISSUED, .request = entry->request);
+    const bool is_own =
+        issued != 0 && trace_entry(run, issued)->service == lane_index_of(entry->lane);
+    return is_own ? server_of(run, issued) : "";
+}
+
 /* The service that is the source has no second column. */
 static uint32_t find(const struct swimlane_columns *columns, lane who, const char *sender)
 {
@@ -198,8 +215,9 @@ static void add(struct swimlane_columns *columns, lane who, const char *sender)
     }
     columns->lanes[at] = who;
     columns->senders[at] = sender;
-    columns->names[at] = sender[0] == '\0'
-                             ? name_of(&columns->run, who)
+    columns->names[at] = sender[0] == '\0' ? name_of(&columns->run, who)
+                         : lane_kind_of(who) == LANE_SERVICE
+                             ? sender
                              : operator_label(columns->run.texts, sender, lane_index_of(who));
 }
 
@@ -216,8 +234,8 @@ void swimlane_columns_init(struct swimlane_columns *columns,
     };
     if (!has_only_client(&run)) {
         add(columns, lane_make(LANE_SOURCE, 0), "");
-        if (!engine_descriptor_of_run(run.world)
-                 ->fetches_input) { /* a worker's first service may be one that it never uses */
+        /* A worker's first service may be one that it never uses. */
+        if (!engine_descriptor_of_run(run.world)->fetches_input && !is_server(&run, 0)) {
             add(columns, lane_make(LANE_SERVICE, 0), "");
         }
     }
@@ -226,21 +244,22 @@ void swimlane_columns_init(struct swimlane_columns *columns,
 void swimlane_columns_add(struct swimlane_columns *columns, uint32_t position)
 {
     const struct journal_entry *entry = trace_entry(&columns->run, position);
-    add(columns, lane_of_entry(&columns->run, position), trace_sender(&columns->run, position));
+    add(columns, lane_of_entry(&columns->run, position), sender_of(&columns->run, position));
     if (entry->kind == WIRE_ISSUED) {
-        add(columns, lane_make(LANE_SERVICE, entry->service), "");
+        add(columns, lane_make(LANE_SERVICE, entry->service), server_of(&columns->run, position));
     }
 }
 
-uint32_t swimlane_service_column(const struct swimlane_columns *columns, uint32_t service)
+uint32_t swimlane_service_column(const struct swimlane_columns *columns, uint32_t position)
 {
-    return find(columns, lane_make(LANE_SERVICE, service), "");
+    const lane service = lane_make(LANE_SERVICE, trace_entry(&columns->run, position)->service);
+    return find(columns, service, server_of(&columns->run, position));
 }
 
 uint32_t swimlane_column(const struct swimlane_columns *columns, uint32_t position)
 {
     return find(
-        columns, lane_of_entry(&columns->run, position), trace_sender(&columns->run, position));
+        columns, lane_of_entry(&columns->run, position), sender_of(&columns->run, position));
 }
 
 /* --- words --------------------------------------------------------------------------------------- */

@@ -11,7 +11,7 @@ struct swimlane_columns {
     struct traced_run run;
     const char **names;
     lane *lanes;
-    const char **senders; /* as trace_sender gives them */
+    const char **senders; /* as trace_sender gives them; for a real server, its name */
     uint32_t count;
 };
 
@@ -25,7 +25,7 @@ void swimlane_columns_add(struct swimlane_columns *columns, uint32_t position);
 
 /* The column of an entry, and that of the service to which it sends; or SWIMLANE_NO_COLUMN. */
 uint32_t swimlane_column(const struct swimlane_columns *columns, uint32_t position);
-uint32_t swimlane_service_column(const struct swimlane_columns *columns, uint32_t service);
+uint32_t swimlane_service_column(const struct swimlane_columns *columns, uint32_t position);
 
 /* What a line of the journal tells. */
 const char *swimlane_words(const struct traced_run *run, uint32_t position);

@@ -60,7 +60,7 @@ void engine_descriptors_print(FILE *file)
         ROW("Lines that never ran are listed", lists_unrun_lines),
         ROW("Leaks are found", finds_leaks),
         ROW("`--upgrade-from`", takes_upgrade_flags),
-        ROW("`--debug-port`", takes_debug_port),
+        ROW("`debug`", has_debugger),
 #undef ROW
     };
     (void)fputs("| |", file);

@@ -2,6 +2,7 @@
 
 #include "models/wire/json_text.h"
 #include "reports/screen.h"
+#include "scenarios/read/contracts/descriptor.h"
 #include "scenarios/read/project/config.h"
 #include "sim/os/escape.h"
 #include "sim/os/files.h"
@@ -64,7 +65,7 @@ static json_t *finding_json(const struct report_violation *violation)
         violation->command[0] != '\0');
 }
 
-static void print_next(struct session *session, const char *command)
+static void print_next(struct session *session, const char *label, const char *command)
 {
     const struct options *options = session->options;
     struct bytes rest = bytes_of_text(options->out);
@@ -73,11 +74,19 @@ static void print_next(struct session *session, const char *command)
         (rest.size == 0 || (options->check_name_or_null != NULL && words_skip(&rest, "/") &&
                             words_equal(rest, options->check_name_or_null)));
     const char *line = text_format(&session->texts,
-                                   "  next: sinkproof %s%s%s",
+                                   "  %s: sinkproof %s%s%s",
+                                   label,
                                    command,
                                    is_found ? "" : " --out ",
                                    is_found ? "" : text_shell_word(&session->texts, options->out));
     put_line(stdout, FAILURE_PART_COMMAND, line);
+}
+
+static bool can_debug(const struct session *session, const struct report_run *run)
+{
+    const struct sink_type *sink = session_sink(session);
+    return sink != NULL && engine_descriptor_of(sink)->has_debugger &&
+           run->violations[0].command[0] != '\0';
 }
 
 static bool is_partial(const struct options *options)
@@ -138,8 +147,12 @@ void last_findings_keep(struct session *session, const struct report_run *run)
         folder_make(folder) == ERR_OK &&
         file_write(path, bytes_of_text(masking_text(texts, dump))) == ERR_OK) {
         print_next(session,
+                   "next",
                    first_id != NULL ? text_format(texts, "show %s", first_id)
                                     : text_format(texts, "accept%s REASON", ids));
+        if (first_id != NULL && can_debug(session, run)) {
+            print_next(session, "  or", text_format(texts, "debug %s", first_id));
+        }
     }
     free(dump);
     json_decref(json);

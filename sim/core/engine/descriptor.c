@@ -7,7 +7,7 @@
 #define IN_CHILD .is_hosted = true, .upgrade_seeds = 24, .shrinking_seeds = 4
 #define WITH_HOST                                                                                  \
     IN_CHILD, .has_contract = true, .has_virtual_time = true, .has_client_faults = true,           \
-              .lists_unrun_lines = true, .finds_leaks = true, .takes_debug_port = true,            \
+              .lists_unrun_lines = true, .finds_leaks = true, .has_debugger = true,                \
               .seeds_default = 1000, .repeats_default = 32
 #define LIKE_FLINK                                                                                 \
     .terms = TERMS_FLINK, .has_checkpoints = true, .has_committables = true,                       \
@@ -34,6 +34,7 @@ const struct engine_descriptor engine_descriptors[ENGINE_COUNT] = {
                        .has_virtual_time = true,
                        .has_client_faults = true,
                        .lists_unrun_lines = true,
+                       .has_debugger = true,
                        .cells_default = 160},
     [ENGINE_REAL_TIME_WORKER] = {"Worker in real time", LIKE_WORKER, .cells_default = 80},
     [ENGINE_FLINK_JOB] = {"Whole Flink job",
@@ -43,6 +44,7 @@ const struct engine_descriptor engine_descriptors[ENGINE_COUNT] = {
                           .has_virtual_time = true,
                           .has_client_faults = true,
                           .lists_unrun_lines = true,
+                          .has_debugger = true,
                           .keeps_state = true,
                           .runs_cluster = true,
                           .has_graph = true,

@@ -40,7 +40,7 @@ struct engine_descriptor {
     bool lists_unrun_lines;
     bool finds_leaks;
     bool takes_upgrade_flags;
-    bool takes_debug_port;
+    bool has_debugger; /* `debug` can stop it */
     /* It keeps what it has read in state that checkpoints save, so a release does not say that a row is stored,
      * and a result may stand for several rows. */
     bool keeps_state;

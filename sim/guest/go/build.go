@@ -18,11 +18,11 @@ import (
 )
 
 type request struct {
-	added       string // the files that are added to the standard library
-	program     string
-	cache       string // shared by all programs
-	work        string // the new program goes to its folder bin
-	countsLines bool
+	added   string // the files that are added to the standard library
+	program string
+	cache   string // shared by all programs
+	work    string // the new program goes to its folder bin
+	probes  probes
 }
 
 // A goCommand runs `go` as the user did when they built the program.
@@ -167,6 +167,17 @@ func (command goCommand) list() ([]listedPackage, error) {
 	return packages, err
 }
 
+// withoutOptimisation returns the flags that keep the variables of the program's own packages for a debugger.
+func withoutOptimisation(packages []listedPackage) []string {
+	flags := []string{"-gcflags=-N -l"}
+	for _, each := range packages {
+		if each.Module != nil && each.Module.Main {
+			flags = append(flags, "-gcflags="+each.ImportPath+"=-N -l")
+		}
+	}
+	return flags
+}
+
 func build(wanted request) error {
 	info, err := buildinfo.ReadFile(wanted.program)
 	if err != nil {
@@ -194,7 +205,7 @@ func build(wanted request) error {
 	own := ownFolder(packages)
 	if err := errors.Join(changes.editLibrary(packages, info.GoVersion),
 		changes.addToLibrary(wanted.added, filepath.Join(root, "src")),
-		changes.instrument(packages, own, filepath.Join(wanted.work, "lines"), wanted.countsLines)); err != nil {
+		changes.instrument(packages, own, filepath.Join(wanted.work, "lines"), wanted.probes)); err != nil {
 		return err
 	}
 	sources := filepath.Join(wanted.work, "overlay")
@@ -203,10 +214,15 @@ func build(wanted request) error {
 	if err != nil {
 		return err
 	}
+	symbols := "-w"
+	if wanted.probes == stopProbes {
+		symbols = "-w=false -s=false -compressdwarf=false"
+		command.flags = append(command.flags, withoutOptimisation(packages)...)
+	}
 	// The system's linker starts the program through the C library, which loads the shim. Without
 	// a build id, sinkproof takes it for an ordinary program.
-	ldflags := fmt.Sprintf("-ldflags=%s -linkmode=external -extldflags= -buildid= -w -X 'os.sinkproofProgram=%s' -X 'runtime/debug.sinkproofOwn=%s/'",
-		command.ldflags, wanted.program, own)
+	ldflags := fmt.Sprintf("-ldflags=%s -linkmode=external -extldflags= -buildid= %s -X 'os.sinkproofProgram=%s' -X 'runtime/debug.sinkproofOwn=%s/'",
+		command.ldflags, symbols, wanted.program, own)
 	result := filepath.Join(wanted.work, "bin", filepath.Base(wanted.program))
 	arguments := append([]string{"build", "-o", result, "-overlay", file, ldflags}, command.flags...)
 	fmt.Fprintf(os.Stderr, "sinkproof: building %s for virtual time, once\n", filepath.Base(wanted.program))

@@ -7,6 +7,7 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
 	"os"
 	"path/filepath"
 	"slices"
@@ -24,6 +25,17 @@ var roles = map[string]string{
 		"ReadWriteTransaction RunTransaction SendMessage SendMessages UpdateOne WriteMessages",
 }
 
+// probes says what is inserted before each statement of the program's own code.
+type probes string
+
+const (
+	lineProbes probes = "lines" // record that it runs
+	stopProbes probes = "stops" // stop for a debugger, once that is due
+)
+
+// The packages that the insertions use, by their names in those.
+var imports = [][2]string{{"_sinkproof", "runtime/debug"}, {"_sinkproofStop", "runtime/sinkproof"}, {"_sinkproofRuntime", "runtime"}}
+
 // A method is a function as sim/worker/line_files.h lists it.
 type method struct {
 	File  string  `json:"file"`
@@ -35,11 +47,11 @@ type method struct {
 
 // An instrumenter inserts calls before the statements of one file, on their own lines.
 type instrumenter struct {
-	file        *token.File
-	number      int
-	countsLines bool
-	insertions  map[int]string // by offset
-	methods     []method
+	file       *token.File
+	number     int
+	probes     probes
+	insertions map[int]string // by offset
+	methods    []method
 }
 
 // ownFolder is that of the main module, or without one that of package main.
@@ -87,7 +99,11 @@ func (each *instrumenter) addStatements(statements []ast.Stmt, kind string) {
 			continue
 		}
 		place := each.file.PositionFor(statement.Pos(), false)
-		if each.countsLines {
+		if each.probes == stopProbes {
+			each.insertions[place.Offset] = fmt.Sprintf("if _sinkproofStop.IsWatched && _sinkproofStop.IsDue(%q) { _sinkproofRuntime.Breakpoint() }; ",
+				fmt.Sprint(function.File, ":", place.Line))
+		}
+		if each.probes == lineProbes {
 			each.insertions[place.Offset] = fmt.Sprintf("_sinkproof.SinkproofRan(%d, %d); ", each.number, place.Line)
 			if !slices.ContainsFunc(function.Lines, func(line []any) bool { return line[0] == place.Line }) {
 				function.Lines = append(function.Lines, []any{place.Line, false, kind})
@@ -117,14 +133,14 @@ func (each *instrumenter) visit(node ast.Node) bool {
 }
 
 // instrumentFile returns the new source and the file's functions. Generated code is left alone.
-func instrumentFile(path, name string, number int, countsLines bool) ([]byte, []method, error) {
+func instrumentFile(path, name string, number int, wanted probes) ([]byte, []method, error) {
 	source, err := os.ReadFile(path)
 	files := token.NewFileSet()
 	syntax, parseErr := parser.ParseFile(files, path, source, parser.ParseComments)
 	if err != nil || parseErr != nil || ast.IsGenerated(syntax) {
 		return source, nil, err // the compiler reports bad syntax
 	}
-	each := instrumenter{files.File(syntax.Pos()), number, countsLines, map[int]string{}, nil}
+	each := instrumenter{files.File(syntax.Pos()), number, wanted, map[int]string{}, nil}
 	for _, declaration := range syntax.Decls {
 		function := method{File: name, Line: each.file.PositionFor(declaration.Pos(), false).Line}
 		if declared, isFunction := declaration.(*ast.FuncDecl); isFunction {
@@ -134,8 +150,11 @@ func instrumentFile(path, name string, number int, countsLines bool) ([]byte, []
 		ast.Inspect(declaration, each.visit)
 		slices.SortFunc(each.methods[len(each.methods)-1].Lines, func(a, b []any) int { return a[0].(int) - b[0].(int) })
 	}
-	if len(each.insertions) > 0 {
-		each.insertions[each.file.Offset(syntax.Name.End())] = `; import _sinkproof "runtime/debug"`
+	inserted := strings.Join(slices.Collect(maps.Values(each.insertions)), "")
+	for _, imported := range imports {
+		if strings.Contains(inserted, imported[0]+".") {
+			each.insertions[each.file.Offset(syntax.Name.End())] += fmt.Sprintf("; import %s %q", imported[0], imported[1])
+		}
 	}
 	var result bytes.Buffer
 	for offset, character := range source {
@@ -146,7 +165,7 @@ func instrumentFile(path, name string, number int, countsLines bool) ([]byte, []
 }
 
 // instrument changes the program's own files, and lists the functions of each in a folder.
-func (changes overlay) instrument(packages []listedPackage, own, lists string, countsLines bool) error {
+func (changes overlay) instrument(packages []listedPackage, own, lists string, wanted probes) error {
 	if err := os.Mkdir(lists, 0o700); err != nil {
 		return err
 	}
@@ -158,7 +177,7 @@ func (changes overlay) instrument(packages []listedPackage, own, lists string, c
 			if !isOwn || each.Standard || (each.Module != nil && !each.Module.Main) {
 				break
 			}
-			source, methods, err := instrumentFile(path, name, number, countsLines)
+			source, methods, err := instrumentFile(path, name, number, wanted)
 			if err == nil && len(methods) > 0 {
 				list, _ := json.Marshal(map[string]any{"methods": methods})
 				err = os.WriteFile(filepath.Join(lists, fmt.Sprint(number, ".json")), list, 0o600)

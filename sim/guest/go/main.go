@@ -1,6 +1,6 @@
 // Command rebuild builds a Go worker again so that it runs under sinkproof's shim, in virtual time.
 //
-//	rebuild [-lines] FOLDER PROGRAM
+//	rebuild [-probes none|lines|stops] FOLDER PROGRAM
 //
 // FOLDER holds the files that are added to the standard library. The command prints "built" and the path
 // of the new program, or else why there can be none. It downloads nothing, and writes only to the user's
@@ -50,7 +50,7 @@ func removeOldBuilds(folder string) {
 }
 
 // cached returns the new program, and builds it unless an earlier check has.
-func cached(added, program string, countsLines bool) (string, error) {
+func cached(added, program string, wanted probes) (string, error) {
 	program, _ = filepath.Abs(program)
 	self, selfErr := os.Executable()
 	cache, cacheErr := os.UserCacheDir()
@@ -60,7 +60,7 @@ func cached(added, program string, countsLines bool) (string, error) {
 	}
 	cache = filepath.Join(cache, "sinkproof", "go")
 	builds := filepath.Join(cache, fmt.Sprintf("%.12x", sha256.Sum256([]byte(program))))
-	folder := filepath.Join(builds, fmt.Sprintf("%s-%t", key, countsLines))
+	folder := filepath.Join(builds, fmt.Sprintf("%s-%s", key, wanted))
 	result := filepath.Join(folder, "bin", filepath.Base(program))
 	if _, err := os.Stat(result); err == nil {
 		return result, nil
@@ -75,7 +75,7 @@ func cached(added, program string, countsLines bool) (string, error) {
 		return "", err
 	}
 	defer os.RemoveAll(work)
-	if err := build(request{added, program, cache, work, countsLines}); err != nil {
+	if err := build(request{added, program, cache, work, wanted}); err != nil {
 		return "", err
 	}
 	if err := os.Rename(work, folder); err != nil && !errors.Is(err, fs.ErrExist) {
@@ -92,9 +92,9 @@ func main() {
 		}
 		return
 	}
-	countsLines := flag.Bool("lines", false, "record which lines of the program run")
+	wanted := flag.String("probes", "none", "what to insert before each statement")
 	flag.Parse()
-	result, err := cached(flag.Arg(0), flag.Arg(1), *countsLines)
+	result, err := cached(flag.Arg(0), flag.Arg(1), probes(*wanted))
 	if err != nil {
 		fmt.Println(err)
 	} else {

@@ -127,6 +127,8 @@ function saveScript({ url, functions }) {
 // The process may be killed at any request, so the lines are saved at each call.
 const saveLines = LOG && LINES && fs.existsSync(LINES) ? measureLines() : () => {};
 
+let printed = 0;
+
 /**
  * @param {string} what
  * @param {unknown} data
@@ -135,7 +137,9 @@ function record(what, data = null) {
   const frames = ownFrames();
   if (frames.length > 0 || what.startsWith("/")) {
     const numbers = numbersIn(data).slice(0, NUMBERS_MAX).join(" ");
-    fs.appendFileSync(LOG, `${[what, numbers, ...frames].join("\t")}\n`);
+    const earlier = printed;
+    printed = fs.fstatSync(2).size;
+    fs.appendFileSync(LOG, `${printed > earlier ? `printed\t${printed}\n` : ""}${[what, numbers, ...frames].join("\t")}\n`);
   }
   markFrames(frames);
   saveLines();

@@ -84,10 +84,10 @@ int shim_clock_gettime(clockid_t clock, struct timespec *time)
         return REAL(clock_gettime)(clock, time);
     }
     int64_t drift = 0;
-    if (self != NULL && self->role == ROLE_APPLICATION) {
+    if (self != NULL && self->role == ROLE_APPLICATION && !self->is_at_breakpoint) {
         scheduler_spin(clock == CLOCK_REALTIME ? SPIN_WALL_READ : SPIN_CLOCK_READ);
         drift = interpreter_read_clock(__builtin_return_address(0), clock);
-    } else if (self != NULL) {
+    } else if (self != NULL && self->role != ROLE_APPLICATION) {
         /* HotSpot's handshakes spin until the clock has moved. */
         self->drift += MICROSECOND;
         drift = self->drift;

@@ -1,12 +1,9 @@
 #include "sim/guest/shim/hotspot.h"
 
-#include <execinfo.h>
+#include "sim/guest/shim/debuggers.h"
+
 #include <link.h>
 #include <string.h>
-
-enum {
-    FRAMES_MAX = 32
-};
 
 struct library {
     const char *name;
@@ -15,7 +12,6 @@ struct library {
 };
 
 static struct library jvm = {.name = "/libjvm.so"};
-static struct library debug_agent = {.name = "/libjdwp.so"};
 static _Thread_local bool is_vm_thread;
 
 static int locate(struct dl_phdr_info *info, size_t size, void *context)
@@ -48,10 +44,7 @@ bool hotspot_starts_thread(void *(*start)(void *))
             return false;
         }
         jvm = found;
-        /* Agents are loaded before the first thread starts. The first backtrace loads the
-         * unwinder, which must not happen under the scheduler's lock. */
-        dl_iterate_phdr(locate, &debug_agent);
-        (void)hotspot_is_in_debug_agent();
+        debuggers_locate(); /* agents are loaded before the first thread starts */
     }
     return contains(&jvm, (uintptr_t)start);
 }
@@ -98,19 +91,4 @@ bool hotspot_follows_collections(const char *thread_name)
 bool hotspot_is_exit_pause(int64_t deadline)
 {
     return is_vm_thread && deadline - scheduler_now() < 100 * MILLISECOND;
-}
-
-bool hotspot_is_in_debug_agent(void)
-{
-    if (debug_agent.code_size == 0) {
-        return false;
-    }
-    void *frames[FRAMES_MAX];
-    const int count = backtrace(frames, FRAMES_MAX);
-    for (int i = 0; i < count; i++) {
-        if (contains(&debug_agent, (uintptr_t)frames[i])) {
-            return true;
-        }
-    }
-    return false;
 }

@@ -20,7 +20,4 @@ bool hotspot_follows_collections(const char *thread_name);
  * must end while the clock stands still. */
 bool hotspot_is_exit_pause(int64_t deadline);
 
-/* Say whether the caller is inside the JDWP agent, as a thread is at a breakpoint. */
-bool hotspot_is_in_debug_agent(void);
-
 #endif

@@ -3,6 +3,7 @@
  * waits in real time. In those of a host or a server, the shim only guards. */
 #include "sim/guest/shim/process.h"
 
+#include "sim/guest/shim/debuggers.h"
 #include "sim/guest/shim/family.h"
 #include "sim/guest/shim/guard.h"
 #include "sim/guest/shim/inheritance.h"
@@ -101,6 +102,7 @@ __attribute__((constructor)) static void start(void)
         return;
     }
     ports_start();
+    debuggers_locate();
     const int parent = (int)strtol(strchr(fd_setting, '=') + 1, NULL, 10);
     const char *seed = getenv(SHIM_SEED_VARIABLE); /* NOLINT(concurrency-mt-unsafe): before main */
     if (seed != NULL) {

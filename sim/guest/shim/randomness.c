@@ -42,7 +42,9 @@ static uint64_t next_word(void)
 
 ssize_t shim_getrandom(void *data, size_t size, unsigned flags)
 {
-    if (!scheduler_is_active()) {
+    /* A debugger must leave the program the bytes that it gets without one. */
+    if (!scheduler_is_active() ||
+        (self != NULL && (self->is_at_breakpoint || self->role == ROLE_DEBUGGER))) {
         return REAL(getrandom)(data, size, flags);
     }
     for (size_t done = 0; done < size; done += sizeof(uint64_t)) {

@@ -1,8 +1,8 @@
 #include "sim/guest/shim/scheduler.h"
 
 #include "sim/guest/shim/calls.h"
+#include "sim/guest/shim/debuggers.h"
 #include "sim/guest/shim/family.h"
-#include "sim/guest/shim/hotspot.h"
 #include "sim/guest/shim/queues.h"
 #include "sim/guest/shim/randomness.h"
 #include "sim/guest/shim/signals.h"
@@ -538,7 +538,8 @@ bool scheduler_wait(struct wait wait)
     const bool is_application = self->role == ROLE_APPLICATION;
     self->is_in_wait = true;
     self->is_stopped =
-        self->role != ROLE_DEBUGGER && (self->is_at_breakpoint || hotspot_is_in_debug_agent());
+        self->role != ROLE_DEBUGGER && (self->is_at_breakpoint || debuggers_hold_caller());
+    self->was_stopped |= self->is_stopped;
     all.stopped_count += self->is_stopped;
     if (self->role == ROLE_DEBUGGER || self->is_stopped) {
         wait_in_real_time(wait);
@@ -729,7 +730,8 @@ void scheduler_add(struct thread *thread)
     append(thread);
     all.thread_count++;
     thread->serial = ++all.last_serial;
-    if (thread->is_unnamed) {
+    /* A debugger's threads must not shift the order of the others. */
+    if (thread->is_unnamed && !debuggers_hold_caller()) {
         give_rank(thread);
     }
     make_ready(thread);

@@ -77,6 +77,7 @@ struct thread {
 
     /* The thread's own. */
     bool is_at_breakpoint; /* it keeps the turn when it blocks, and waits in real time */
+    bool was_stopped;      /* by a debugger; its reader clears it */
     bool follows_collections;
     atomic_bool is_in_wait;
     _Atomic uint32_t deferred_signals; /* a bit for each number */

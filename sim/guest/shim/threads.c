@@ -1,5 +1,6 @@
 #include "sim/guest/shim/threads.h"
 
+#include "sim/guest/shim/debuggers.h"
 #include "sim/guest/shim/hotspot.h"
 #include "sim/guest/shim/scheduler.h"
 
@@ -67,7 +68,7 @@ int shim_pthread_create(pthread_t *id,
     thread->start = start;
     thread->argument = argument;
     thread->is_unnamed = hotspot_starts_thread(start);
-    thread->role = self->is_at_breakpoint ? ROLE_DEBUGGER : self->role;
+    thread->role = self->is_at_breakpoint || debuggers_hold_caller() ? ROLE_DEBUGGER : self->role;
     if (thread->is_unnamed) {
         thread->role = ROLE_RUNTIME;
     }

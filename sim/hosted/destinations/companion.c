@@ -9,7 +9,7 @@
 #define WAIT_MAX   HOURS(1) /* of virtual time, for one reply */
 #define ROUNDS_MAX 1000000u
 
-/* The host's command with another entry point, and without a debugger. */
+/* The host's command with another entry point. */
 static const char *const *
 words_of(struct text_pool *pool, const struct launch *launch, const char *entry)
 {
@@ -18,14 +18,9 @@ words_of(struct text_pool *pool, const struct launch *launch, const char *entry)
         count++;
     }
     const char **words = text_memory(pool, count + 1, sizeof(*words));
-    size_t kept = 0;
     for (size_t i = 0; i < count; i++) {
-        struct bytes word = bytes_of_text(launch->words[i]);
-        if (words_equal(word, launch->engine->entries.host)) {
-            words[kept++] = entry;
-        } else if (!words_skip(&word, "-agentlib:jdwp")) {
-            words[kept++] = launch->words[i];
-        }
+        const bool is_host = strcmp(launch->words[i], launch->engine->entries.host) == 0;
+        words[i] = is_host ? entry : launch->words[i];
     }
     return (const char *const *)words;
 }

@@ -30,7 +30,7 @@ prepare(struct text_pool *pool, const struct options *options, struct engine_com
     if (sql_is_file(options->sink)) {
         engine_add(&command->variables, SQL_LOCALE);
     }
-    if (options->spares_or_null != NULL && !options->given[OPTION_DEBUG_PORT]) {
+    if (options->spares_or_null != NULL) {
         engine_add(&command->words, spare_flag(pool, options->sink));
         command->load_or_null = json_pack("[o]", json_string_nocheck(options->sink));
     }

@@ -6,8 +6,6 @@
 #include "sim/process/child/launch.h"
 #include "sim/process/child/program.h"
 
-#include <inttypes.h>
-
 const char *jvm_find(struct text_pool *pool, const char **java)
 {
     const char *home = engine_variable("JAVA_HOME");
@@ -42,14 +40,6 @@ jvm_prepare(struct text_pool *pool, const struct options *options, struct engine
     engine_add(words, java);
     for (size_t i = 0; i < java_flag_count; i++) {
         engine_add(words, java_flags[i]);
-    }
-    if (options->given[OPTION_DEBUG_PORT]) {
-        engine_add(
-            words,
-            text_format(
-                pool,
-                "-agentlib:jdwp=transport=dt_socket,server=y,suspend=y,address=127.0.0.1:%" PRIu64,
-                options->debug_port));
     }
     engine_add(words, text_format(pool, "-agentpath:%s", launch_shim(pool)));
     engine_add(words, text_format(pool, "-javaagent:%s", jar));

@@ -4,7 +4,6 @@
 #include "sim/process/child/program.h"
 #include "sim/process/child/quirks.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 static bool claims(const struct options *options, const char *name)
@@ -41,10 +40,6 @@ prepare(struct text_pool *pool, const struct options *options, struct engine_com
         text_format(pool, "PYTHONPATH=%s%s%s", package, others[0] == '\0' ? "" : ":", others));
     engine_add(&command->variables, "PYTHONHASHSEED=0");
     engine_add(&command->variables, "PYTHONUNBUFFERED=1");
-    if (options->given[OPTION_DEBUG_PORT]) {
-        engine_add(&command->variables,
-                   text_format(pool, "SINKPROOF_DEBUG_PORT=%" PRIu64, options->debug_port));
-    }
     engine_add(&command->words, python);
     engine_add(&command->words, "-m");
     engine_add(&command->words, engine_python.entries.host);

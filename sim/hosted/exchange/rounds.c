@@ -1,5 +1,6 @@
 #include "sim/hosted/exchange/rounds.h"
 
+#include "reports/story/journal/transcript.h"
 #include "sim/core/engine/delay_cost.h"
 #include "sim/hosted/attempts/queue.h"
 #include "sim/hosted/exchange/life_cycle.h"
@@ -75,6 +76,7 @@ static bool run_round(struct hosted *hosted)
     hosted->run.has_news = false;
     hosted->run.has_other_cause |=
         hosted->child.tree.idle.next_deadline <= hosted->child.time.monotonic;
+    attendant_see_steps(&hosted->child.attendant, hosted->run.world->journal->count);
     const char *problem = guest_run(&hosted->child);
     if (problem != NULL) {
         (hosted->child.was_too_costly ? hosted_cut_off_run : hosted_fail)(hosted, problem);
@@ -115,6 +117,8 @@ static void pass_on_log(struct hosted *hosted)
         const struct bytes log = guest_take_log(&hosted->child, &hosted->scratch);
         if (log.size > 0) {
             WORLD_DETAIL(world, .log = log);
+            transcript_add_action(world,
+                                  (struct action){hosted->run.now, .is_output = true, .text = log});
         }
     }
 }

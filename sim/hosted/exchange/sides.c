@@ -123,7 +123,6 @@ const char *sides_prepare(struct hosted *hosted, const struct options *options)
     old.sink = options->upgrade_from != NULL ? options->upgrade_from : options->sink;
     old.classpath =
         options->upgrade_classpath != NULL ? options->upgrade_classpath : options->classpath;
-    old.given[OPTION_DEBUG_PORT] = false;
     if (engine_of(&old, old.sink) != hosted->launch.engine) {
         return text_format(pool, "--upgrade-from %s: allowed: a sink of the same kind", old.sink);
     }

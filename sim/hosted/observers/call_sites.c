@@ -1,5 +1,6 @@
 #include "sim/hosted/observers/call_sites.h"
 
+#include "reports/story/journal/transcript.h"
 #include "sim/core/link/call_site.h"
 
 #include <inttypes.h>
@@ -8,6 +9,18 @@
 static const char *key_of_port(struct hosted *hosted, json_int_t port)
 {
     return text_format(&hosted->scratch, "%" PRIu16, (uint16_t)port);
+}
+
+/* The lines stand beside the journal too. */
+static void add_action(struct hosted *hosted, const char *method_or_null, const char *code_or_null)
+{
+    const char *text = text_format(&hosted->scratch,
+                                   "%s%s at %s",
+                                   method_or_null != NULL ? "calls " : "writes to its connection",
+                                   method_or_null != NULL ? method_or_null : "",
+                                   code_or_null != NULL ? code_or_null : "an unknown line");
+    transcript_add_action(hosted->run.world,
+                          (struct action){hosted->run.now, .text = bytes_of_text(text)});
 }
 
 /* One request can take several writes to a socket. A gRPC call that has not arrived by the time of a
@@ -22,6 +35,10 @@ void call_sites_hear(struct hosted *hosted, json_t *reply)
                           : key_of_port(hosted, json_integer_value(json_object_get(reply, "port")));
     json_t *list = json_object_get(*waiting, key);
     json_t *now = json_integer((json_int_t)hosted->run.now);
+    const bool is_same_request = method == NULL && json_array_size(list) > 0;
+    if (!is_same_request && !hosted->run.is_cleaning_up && hosted->run.world != NULL) {
+        add_action(hosted, method, json_string_value(json_object_get(reply, "code")));
+    }
     if (method == NULL || !json_equal(now, json_object_get(json_array_get(list, 0), "at"))) {
         list = json_array();
         (void)json_object_set_new(*waiting, key, list);

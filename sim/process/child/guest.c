@@ -201,6 +201,12 @@ const char *guest_spawn(struct guest *child, const struct launch *launch)
     environment_apply(&environment, "LD_PRELOAD");
     environment_set(&environment, "TMPDIR", child->folder.path);
     confinement_add_variables(child->confinement, &environment);
+    if (launch->debugger_or_null != NULL) {
+        attendant_start(&child->attendant,
+                        (struct attendant_settings){
+                            launch->debugger_or_null, child->confinement, launch->shim, true});
+        attendant_add_variables(&child->attendant, NULL, &environment);
+    }
     const struct process_launch start = {.words = words_of(&environment.texts, child, launch),
                                          .environment = &environment,
                                          .confinement = child->confinement,
@@ -277,6 +283,7 @@ void guest_stop(struct guest *child)
         process_tree_kill(&child->tree);
         private_files_deliver_bytecode(child->confinement->files);
     }
+    attendant_stop(&child->attendant);
     process_tree_forget(&child->tree);
     if (child->parent != 0) {
         (void)close(child->lines);

@@ -4,6 +4,7 @@
 
 #include "sim/os/buffer.h"
 #include "sim/process/child/launch.h"
+#include "sim/process/debugger/attendant.h"
 #include "sim/process/driver/process_tree.h"
 
 #include <sys/types.h>
@@ -14,6 +15,7 @@ struct guest {
     struct process_tree tree;       /* the caller may set its hooks */
     struct temporary_folder folder; /* its $TMPDIR */
     struct confinement *confinement;
+    struct attendant attendant;
     bool was_too_costly;   /* it was killed for the processor time of one run */
     bool was_kept;         /* it has served another process or check */
     bool has_served_other; /* it has loaded the subject of another check */

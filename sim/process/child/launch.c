@@ -68,6 +68,11 @@ const char *launch_node_script(struct text_pool *pool)
     return unbuilt(pool, "sim/guest/node", NODE_FILE);
 }
 
+const char *launch_node_debugger(struct text_pool *pool)
+{
+    return unbuilt(pool, "sim/guest/node", "debugger.cjs");
+}
+
 const char *launch_go_tool(struct text_pool *pool)
 {
     return unbuilt(pool, "sim/guest", "go");
@@ -139,7 +144,6 @@ static const char *load_line_of(struct text_pool *pool, const struct launch *lau
 void launch_choose_namespaces(const struct options *options)
 {
     namespaces_choose(options->given[OPTION_NO_NAMESPACES] ? NAMESPACES_NONE
-                      : options->given[OPTION_DEBUG_PORT]  ? NAMESPACES_ON_MACHINE_NETWORK
                                                            : NAMESPACES_WITH_OWN_NETWORK);
 }
 
@@ -179,8 +183,7 @@ const char *launch_prepare(struct text_pool *pool,
     }
     ending_add_folder(launch->folders.path);
     launch->shared = text_format(pool, "%s", outer != NULL ? outer : launch->folders.path);
-    launch->has_coverage =
-        !options->given[OPTION_NO_COVERAGE] && !options->given[OPTION_DEBUG_PORT];
+    launch->has_coverage = !options->given[OPTION_NO_COVERAGE];
     struct engine_command command = {0};
     engine_add(&command.variables,
                launch->has_coverage ? "SINKPROOF_COVERAGE=1" : "SINKPROOF_COVERAGE");

@@ -9,6 +9,7 @@
 
 #define LAUNCH_JAR_FILE "sinkproof-flink.jar"
 
+struct debugger;
 struct sides;
 
 struct launch {
@@ -28,6 +29,7 @@ struct launch {
     const char *load_line;         /* for one of those */
     uint32_t jobs;                 /* each needs one */
     bool shares_tls;
+    struct debugger *debugger_or_null; /* for the children that start from now on */
 };
 
 /* Choose the namespaces for a sink, before its first launch_prepare. */
@@ -61,6 +63,8 @@ const char *launch_go_tool(struct text_pool *pool);
 
 /* What a Node worker loads first, or NULL. */
 const char *launch_node_script(struct text_pool *pool);
+/* What it also loads if it is to stop for a debugger, or NULL. */
+const char *launch_node_debugger(struct text_pool *pool);
 
 /* The Java host, or NULL. */
 const char *launch_jar(struct text_pool *pool);

@@ -14,7 +14,7 @@ enum namespaces_kind {
     NAMESPACES_UNCHOSEN = 0,
     NAMESPACES_NONE, /* only the shim guards */
     NAMESPACES_WITH_OWN_NETWORK,
-    NAMESPACES_ON_MACHINE_NETWORK, /* which the user has asked for, as with a debugger's port */
+    NAMESPACES_ON_MACHINE_NETWORK, /* which the user has asked for, as with `serve --host` */
     /* After offline_enter. A program gets the network that sinkproof is in at its start. */
     NAMESPACES_OFFLINE,
 };

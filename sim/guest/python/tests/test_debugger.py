@@ -1,25 +1,21 @@
 import json
+import os
+import re
 import socket
-import time
-from concurrent.futures import ThreadPoolExecutor
+import subprocess
 from pathlib import Path
 from typing import Any
 
-from parent import Parent
+import pytest
 
-SCRIPTED = Path(__file__).with_name("scripted.py")
+SINK = Path(__file__).parents[4] / "tools/cases/fixtures/debug/sink.py"
 
 
 class Debugger:
     """A client of the Debug Adapter Protocol."""
 
     def __init__(self, port: int) -> None:
-        for _ in range(1200):
-            try:
-                self.stream = socket.create_connection(("127.0.0.1", port), 120).makefile("rwb")
-                return
-            except ConnectionRefusedError:
-                time.sleep(0.1)
+        self.stream = socket.create_connection(("127.0.0.1", port), 120).makefile("rwb")
 
     def send(self, command: str, **arguments: Any) -> None:
         request = {"seq": 1, "type": "request", "command": command, "arguments": arguments}
@@ -39,35 +35,53 @@ class Debugger:
         return self.expect(command)
 
 
-def test_virtual_time_stands_still_at_a_breakpoint() -> None:
+def sinkproof(*words: object, **variables: str) -> "subprocess.Popen[str]":
+    return subprocess.Popen(
+        [os.environ["SINKPROOF"], *map(str, words)],
+        stdin=subprocess.DEVNULL,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.STDOUT,
+        text=True,
+        env=os.environ | variables,
+    )
+
+
+def free_port() -> int:
     with socket.create_server(("127.0.0.1", 0)) as probe:
-        port = probe.getsockname()[1]
-    line = SCRIPTED.read_text().splitlines().index('        exec(row["code"], self.names)') + 1
-    with (
-        ThreadPoolExecutor() as pool,
-        Parent(str(SCRIPTED), SINKPROOF_DEBUG_PORT=str(port)) as host,
-    ):
+        return int(probe.getsockname()[1])
+
+
+@pytest.fixture(scope="module")
+def failure(tmp_path_factory: pytest.TempPathFactory) -> Path:
+    out = tmp_path_factory.mktemp("failures")
+    quick = "--seeds 1-8 --stop-at any --shrink-for 0s --repeat 0 --jobs 1".split()
+    sinkproof("check", SINK, "--out", out, *quick).communicate()
+    return min(out.glob("*.json"))
+
+
+def test_an_ide_stops_at_the_finding(failure: Path) -> None:
+    digest = re.findall(r"digest \w+", sinkproof("replay", failure, "--sink", SINK).communicate()[0])
+    port = free_port()
+    with sinkproof("debug", failure, "--debug-port", port) as run:
+        assert run.stdout is not None
+        assert any("waiting on" in line for line in run.stdout)
         debugger = Debugger(port)
         debugger.ask("initialize", adapterID="test")
-        debugger.send("attach", justMyCode=False)
+        debugger.send("attach", justMyCode=True)
         debugger.expect("initialized")
-        debugger.ask("setBreakpoints", source={"path": str(SCRIPTED)}, breakpoints=[{"line": line}])
-        debugger.ask("configurationDone")
-        assert host.hello()["op"] == "hello"
-        host.open()
-
-        replies = pool.submit(host.run, "note(1)")
+        debugger.send("configurationDone")
         thread = debugger.expect("stopped")["threadId"]
         frame = debugger.ask("stackTrace", threadId=thread)["stackFrames"][0]
-        value = debugger.ask("evaluate", expression="row['code']", frameId=frame["id"])
-        assert value["result"] == "'note(1)'"
-        assert not replies.done()
-        debugger.send("continue", threadId=thread)  # an idle process may not get to respond
-        assert replies.result() == [{"op": "returned", "operator": 1}]
+        assert (frame["name"], frame["source"]["path"]) == ("flush", str(SINK))
+        value = debugger.ask("evaluate", expression="len(batch) > 0", frameId=frame["id"])
+        assert value["result"] == "True"
+        debugger.send("continue", threadId=thread)
+        assert re.findall(r"digest \w+", run.stdout.read()) == digest != []
+    assert run.returncode == 1
 
 
-def test_a_missing_debugpy_is_explained(tmp_path: Path) -> None:
+def test_a_missing_debugpy_is_explained(failure: Path, tmp_path: Path) -> None:
     (tmp_path / "sitecustomize.py").write_text("import sys; sys.modules['debugpy'] = None")
-    path = f"{SCRIPTED.parents[1]}:{tmp_path}"
-    with Parent(str(SCRIPTED), SINKPROOF_DEBUG_PORT="1", PYTHONPATH=path) as host:
-        assert "pip install debugpy" in host.hello()["message"]
+    run = sinkproof("debug", failure, "--debug-port", free_port(), PYTHONPATH=str(tmp_path))
+    assert "pip install debugpy" in run.communicate()[0]
+    assert run.returncode == 2

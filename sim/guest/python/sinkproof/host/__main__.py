@@ -19,6 +19,7 @@ from sinkproof.host import (
     local_steps,
     machine,
     memory,
+    own_code,
     probes,
     quirks,
     randomness,
@@ -121,7 +122,7 @@ class Host:
 def main(name: str) -> int:
     host = Host()
     try:
-        debugger.wait_if_asked()
+        debugger.install(own_code.runs_in)
         _name_levels_in_log()
         interrupts.install()
         randomness.install()

@@ -28,6 +28,7 @@ _PLATFORM = (
 _CLIENTS = {"aiokafka", "confluent_kafka", "google", "grpc", "kafka", "requests", "urllib3"}
 _READ = re.compile(r"(?i)\s*(select|m?get|hm?get|hgetall|exists|sismember|smembers|lrange)\b")
 _LOG = os.environ.get("SINKPROOF_CALLS", "")
+_printed = 0
 
 # Gets the arguments of a call.
 _Note = Callable[[tuple[Any, ...], dict[str, Any]], None]
@@ -39,6 +40,13 @@ def _package_of(path: str) -> str | None:
     if match := _PACKAGE.match(path):
         return None if match[1] in _CLIENTS or match[1] == "sinkproof" else match[1]
     return None if path.startswith(_PLATFORM) else ""
+
+
+def is_own(frame: FrameType) -> bool:
+    """Whether a frame is the worker's. One that is installed has the package of its main module."""
+    main = getattr(sys.modules["__main__"], "__file__", "")
+    package = _package_of(frame.f_code.co_filename)
+    return package is not None and package in ("", _package_of(main))
 
 
 def _words(code: CodeType, line: int) -> str:
@@ -70,11 +78,17 @@ def _record(what: str, frames: Sequence[str], values: Sequence[object] = ()) -> 
     _append([what, b" ".join(numbers[:_NUMBERS_MAX]).decode(), *frames])
 
 
+def _news_of_output() -> str:
+    global _printed
+    earlier, _printed = _printed, os.fstat(2).st_size
+    return f"printed\t{_printed}\n" if _printed > earlier else ""
+
+
 def _append(fields: Sequence[str]) -> None:
     # A worker may close the descriptors that it does not know, so none stays open.
     log = os.open(_LOG, os.O_WRONLY | os.O_APPEND)
     try:
-        os.write(log, os.fsencode("\t".join(fields) + "\n"))
+        os.write(log, os.fsencode(_news_of_output() + "\t".join(fields) + "\n"))
     finally:
         os.close(log)
 

@@ -8,7 +8,7 @@ from importlib.machinery import ModuleSpec, PathFinder, SourceFileLoader
 from types import ModuleType
 
 from sinkproof import offline
-from sinkproof.host import quirks, randomness
+from sinkproof.host import debugger, quirks, randomness
 from sinkproof.worker import call_sites, lines
 
 _AFTER_IMPORT = {
@@ -53,5 +53,6 @@ def prepare() -> None:
 
         fork_server.serve(int(control), shim)
     lines.install(shim)
+    debugger.install(call_sites.is_own)
     seed()
     os.register_at_fork(after_in_child=seed)

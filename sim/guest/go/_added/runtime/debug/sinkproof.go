@@ -22,6 +22,8 @@ var (
 	sinkproofCalls = os.Getenv("SINKPROOF_CALLS")
 	sinkproofLines = os.Getenv("SINKPROOF_LINES")
 	sinkproofRan   = map[int][]byte{} // no lock: there is one processor, and no preemption
+
+	sinkproofPrinted int64
 )
 
 // The first attempt copies the lists of functions, which lie beside the folder of the program.
@@ -81,6 +83,11 @@ func SinkproofCall(what string) {
 	}
 	if len(fields) == 2 && !strings.HasPrefix(what, "/") {
 		return
+	}
+	var output syscall.Stat_t
+	if syscall.Fstat(2, &output) == nil && output.Size > sinkproofPrinted {
+		sinkproofPrinted = output.Size
+		fields[0] = fmt.Sprint("printed\t", output.Size, "\n", what)
 	}
 	if file, err := syscall.Open(sinkproofCalls, syscall.O_WRONLY|syscall.O_APPEND|syscall.O_CREAT, 0o600); err == nil {
 		syscall.Write(file, []byte(strings.Join(fields, "\t")+"\n"))

@@ -122,6 +122,9 @@ public final class Agent {
     ForkServer.serveIfWanted(jvm, stem);
     Seeds.restartFromShim();
     WorkerLines.install(jvm);
+    if (StopPatcher.IS_WANTED) {
+      jvm.addTransformer(new StopPatcher());
+    }
   }
 
   private static void patch(Instrumentation jvm) throws Exception {

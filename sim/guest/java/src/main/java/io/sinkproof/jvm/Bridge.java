@@ -18,6 +18,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.objectweb.asm.ClassWriter;
 import org.objectweb.asm.MethodVisitor;
@@ -47,6 +48,7 @@ public enum Bridge {
   THREAD_STARTS(Consumer.class, (Consumer<Thread>) Rehearsal::threadStarts),
   PROCESS_ENDS(Runnable.class, (Runnable) Rehearsal::processEnds),
   SIGN(BiFunction.class, (BiFunction<byte[], Object, byte[]>) Signatures::sign),
+  MUST_REPEAT(Predicate.class, (Predicate<String>) Stops::mustRepeat),
   FETCH_PROBES(Function.class, (Function<String, boolean[]>) Probes::of);
 
   private static final String OWNER = "java/util/SinkproofCalls";

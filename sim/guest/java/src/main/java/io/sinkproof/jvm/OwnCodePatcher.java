@@ -26,7 +26,9 @@ final class OwnCodePatcher implements ClassFileTransformer {
       }
       // JaCoCo comes first, because it identifies a class by its original bytes.
       byte[] probed = probes == null ? bytes : probes.patch(loader, name, bytes);
-      return StaticFieldPatcher.patch(own, name, probed);
+      byte[] patched = StaticFieldPatcher.patch(own, name, probed);
+      // This comes last, because its calls must not become points of preemption.
+      return StopPatcher.IS_WANTED ? StopPatcher.patch(patched) : patched;
     } catch (RuntimeException | LinkageError e) {
       // The JVM would ignore it.
       notes.accept(

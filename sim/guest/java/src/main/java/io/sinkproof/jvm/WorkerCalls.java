@@ -3,6 +3,7 @@ package io.sinkproof.jvm;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sinkproof.jvm.coverage.Sources;
+import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -49,6 +50,9 @@ public final class WorkerCalls {
           "reactor.");
   private static final String LOG = System.getenv("SINKPROOF_CALLS");
   private static final Map<String, String> FILES = new ConcurrentHashMap<>();
+  private static final File OUTPUT = new File("/proc/self/fd/2");
+
+  private static volatile long printed;
 
   private WorkerCalls() {}
 
@@ -77,7 +81,13 @@ public final class WorkerCalls {
 
   /** Called with a request's path, or with the role of another call. */
   public static void note(String what) {
-    StringBuilder line = new StringBuilder(what).append('\t');
+    StringBuilder line = new StringBuilder();
+    long size = OUTPUT.length();
+    if (size != printed) {
+      printed = size;
+      line.append("printed\t").append(size).append('\n');
+    }
+    line.append(what).append('\t');
     // If a framework makes the consumer, the line that started the framework says nothing about it.
     Predicate<StackFrame> counts =
         frame -> !what.equals("read") || !frame.getClassName().startsWith(FRAMEWORK);
