@@ -156,10 +156,10 @@ static void print_occurred(FILE *file, const struct report_accepted *accepted)
     }
 }
 
-/* A finding or question may have an entry that is too narrow for it. */
-static bool is_reported(const struct report_run *run, const char *cause)
+bool report_accepted_is_used(const struct report_run *run, const struct report_accepted *entry)
 {
-    bool is = false;
+    const char *cause = entry->cause;
+    bool is = report_accepted_occurred(entry) || entry->is_answer;
     for (size_t i = 0; i < run->violation_count; i++) {
         is |= run->violations[i].cause_or_null != NULL &&
               strcmp(run->violations[i].cause_or_null, cause) == 0;
@@ -174,8 +174,7 @@ static void print_not_seen(FILE *file, const struct report_run *run)
 {
     size_t count = 0;
     for (size_t i = 0; i < run->accepted_count; i++) {
-        if (!report_accepted_occurred(&run->accepted[i]) && !run->accepted[i].is_answer &&
-            !is_reported(run, run->accepted[i].cause)) {
+        if (!report_accepted_is_used(run, &run->accepted[i])) {
             (void)fputs(count++ == 0 ? "  not seen:   " : ", ", file);
             (void)escape_terminal(file, run->accepted[i].cause, SIZE_MAX);
         }

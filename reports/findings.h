@@ -16,6 +16,9 @@ void report_findings_sort(struct report_violation *violations, size_t count);
 /* Whether a run or a saved failure had the cause. */
 bool report_accepted_occurred(const struct report_accepted *accepted);
 
+/* Whether it accepts a finding or answers a question of the run, or is only too narrow for one. */
+bool report_accepted_is_used(const struct report_run *run, const struct report_accepted *entry);
+
 /* Whether the violations of the run were told apart by cause, or some causes were accepted. */
 bool report_has_causes(const struct report_run *run);
 

@@ -97,6 +97,9 @@ run_check(struct check *check, struct baseline *baseline_or_null, const struct c
     }
     if (status == STATUS_OK) {
         check_result_assemble(check, evidence, baseline_or_null, &result);
+        if (caller->job_or_null != NULL) {
+            sql_job_share_accepted(caller->job_or_null, &result.run);
+        }
         struct check_outcome *outcome = caller->options->outcome_or_null;
         if (outcome != NULL && caller->trial_or_null == NULL) {
             expected_conclude(outcome, check->generator, &result);

@@ -1,5 +1,6 @@
 #include "sim/check/sql_job.h"
 
+#include "reports/findings.h"
 #include "reports/pass.h"
 #include "scenarios/read/contracts/type.h"
 #include "scenarios/read/project/expectation.h"
@@ -11,15 +12,37 @@
 #include "sim/process/child/spares.h"
 #include "sim/sweep/time_budget.h"
 
+#include <jansson.h>
+
 #include <string.h>
 
 struct sql_outcome {
     struct text_pool *texts;
+    json_t *used_entries; /* of the accept file, by all tables so far */
+    bool has_more_tables;
     const char *verdict_or_null;
     const char **causes;
     size_t cause_count;
     const char *of_plan; /* the ids of its findings, each after ", " */
 };
+
+void sql_job_share_accepted(struct sql_outcome *outcome, struct report_run *run)
+{
+    struct report_accepted *own = text_memory(outcome->texts, run->accepted_count + 1, sizeof *own);
+    size_t count = 0;
+    for (size_t i = 0; i < run->accepted_count; i++) {
+        const struct report_accepted *entry = &run->accepted[i];
+        if (report_accepted_is_used(run, entry)) {
+            (void)json_object_set_new_nocheck(outcome->used_entries, entry->cause, json_true());
+            own[count++] = *entry;
+        } else if (!outcome->has_more_tables &&
+                   json_object_get(outcome->used_entries, entry->cause) == NULL) {
+            own[count++] = *entry;
+        }
+    }
+    run->accepted = own;
+    run->accepted_count = count;
+}
 
 void sql_job_keep(struct sql_outcome *outcome,
                   const struct session *session,
@@ -91,13 +114,12 @@ static const char *summary_of(const struct sql_outcome *outcome)
 }
 
 /* Returns its line of the summary. */
-static const char *check_sink(struct text_pool *texts,
+static const char *check_sink(struct sql_outcome outcome,
                               const struct options *options,
                               sql_checker *check,
                               const struct sql_sink *sink,
                               enum status *status)
 {
-    struct sql_outcome outcome = {.texts = texts};
     if (sink->problem_or_null != NULL) {
         complain("%s: %s", options->arguments[0], sink->problem_or_null);
         check_outcome_see_refusal(options->outcome_or_null, sink->problem_or_null);
@@ -139,6 +161,7 @@ static enum status check_sinks(const struct options *options, sql_checker *check
     const char *summary = "";
     const uint64_t started_ms = wall_milliseconds();
     size_t checked = 0;
+    struct sql_outcome blank = {.texts = &texts, .used_entries = json_object()};
     for (size_t i = 0; i < listing.sink_count; i++) {
         const struct sql_sink *sink = &listing.sinks[i];
         struct options own = storing > 1 ? options_of(&texts, options, sink->table) : *options;
@@ -154,12 +177,13 @@ static enum status check_sinks(const struct options *options, sql_checker *check
                 wall_milliseconds() + time_budget_ms_until(own.deadline_ms) / (storing - checked);
         }
         checked += sink->discards ? 0 : 1;
+        blank.has_more_tables = checked < storing;
         if (own.ledger_or_null != NULL) {
-            own.ledger_or_null->has_more_tables = checked < storing;
+            own.ledger_or_null->has_more_tables = blank.has_more_tables;
         }
         const char *line = sink->discards
                                ? text_format(&texts, "skipped: %s stores nothing", sink->connector)
-                               : check_sink(&texts, &own, check, sink, &status);
+                               : check_sink(blank, &own, check, sink, &status);
         summary = text_format(&texts, "%s  %s (%s): %s\n", summary, sink->table, sink->place, line);
     }
     if (listing.sink_count > 1 || storing < listing.sink_count) {
@@ -173,6 +197,7 @@ static enum status check_sinks(const struct options *options, sql_checker *check
         complain("%s: no sink of the job stores anything, so nothing was checked", job);
         status = STATUS_USAGE;
     }
+    json_decref(blank.used_entries);
     text_pool_fini(&texts);
     return status;
 }

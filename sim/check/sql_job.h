@@ -13,6 +13,10 @@ typedef enum status sql_checker(const struct options *options, struct sql_outcom
 
 enum status sql_job_check(const struct options *options, sql_checker *check);
 
+/* The tables of a job share one accept file. Leaves in the run the entries that it used; the last table also keeps
+ * those that none used. Call it before the report is printed. */
+void sql_job_share_accepted(struct sql_outcome *outcome, struct report_run *run);
+
 /* Call it after the report was printed. A report of a failure gets the table's cautions. */
 void sql_job_keep(struct sql_outcome *outcome,
                   const struct session *session,

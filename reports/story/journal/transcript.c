@@ -359,6 +359,7 @@ struct transcript *transcript_of_run_or_null(const struct world *world)
     return observer != NULL && observer->observe == observe ? (struct transcript *)observer : NULL;
 }
 
+/* A chatty process must leave room for the details of requests. */
 bool transcript_takes_asides(const struct world *world)
 {
     const struct transcript *transcript = transcript_of_run_or_null(world);

@@ -174,6 +174,8 @@ static void what_no_sample_could_reach_is_not_asked_about(void **state)
     assert_asked(true,
                  "+MODE = os.environ['MODE']\n"
                  "+seen = set()\n"
+                 "+if __kind__ != '__main__':\n"
+                 "-    db.execute('INSERT INTO imports')\n"
                  "+def unused(order):\n"
                  "-    if order['kind'] == 'sale':\n"
                  "-        db.execute('INSERT INTO a', order)\n"

@@ -46,10 +46,14 @@ struct name {
     char text[NAME_SIZE];
 };
 
-/* "order_id", "orderId" and "OrderID" are one name. */
+/* "order_id", "orderId" and "OrderID" are one name. Python's __name__ is not "name". */
 static struct name plain_name(struct bytes word)
 {
     struct name name = {""};
+    struct bytes rest = word;
+    if (words_skip(&rest, "__")) {
+        return name;
+    }
     for (size_t i = 0, size = 0; i < word.size && size + 1 < NAME_SIZE; i++) {
         name.text[size] = word.data[i] == '_' ? '\0' : (char)tolower(word.data[i]);
         size += word.data[i] != '_';
