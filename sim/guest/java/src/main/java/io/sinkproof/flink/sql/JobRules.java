@@ -51,12 +51,13 @@ final class JobRules {
         .anyMatch(connector -> connector != null && !GENERATORS.contains(connector.value()));
   }
 
+  /** A view reads what it names, but a table does not read the one that it is LIKE. */
   private static Set<Definition> usedBy(Target target) {
     Set<Definition> seen = new LinkedHashSet<>();
     Queue<Definition> waiting = new ArrayDeque<>();
     target.queries().forEach(query -> waiting.addAll(query.uses()));
     for (Definition next = waiting.poll(); next != null; next = waiting.poll()) {
-      if (seen.add(next)) {
+      if (seen.add(next) && !next.options().containsKey("connector")) {
         waiting.addAll(next.uses);
       }
     }
