@@ -173,6 +173,7 @@ static enum status check_sinks(const struct options *options, sql_checker *check
             own.duration = time_budget_left(share, now_ms > due_ms ? now_ms - due_ms : 0);
         }
         if (own.deadline_ms != 0 && !sink->discards) {
+            CHECK(checked < storing);
             own.deadline_ms =
                 wall_milliseconds() + time_budget_ms_until(own.deadline_ms) / (storing - checked);
         }
