@@ -98,6 +98,10 @@ class Sequence:
     def query(self) -> Iterator[str]:
         """Two pages, of which the second starts at the cursor of the first."""
         query = self.query_at_random()
+        if scans_array(query):
+            found = self.call("run_query", partition_id=self.partition, query=query).batch.entity_results
+            yield f"query {query}: {entities_of({str(one.entity.key): one for one in found}.values())}"
+            return
         page = {"limit": self.rng.randint(1, 3), "offset": self.rng.randrange(2)}
         first = self.call("run_query", partition_id=self.partition, query=query | page).batch
         yield f"query {query} {page}: {first.skipped_results} {entities_of(first.entity_results)}"
@@ -107,10 +111,18 @@ class Sequence:
 
     def count(self) -> Iterator[str]:
         query = self.query_at_random()
+        if scans_array(query):
+            return
         counted = {"nested_query": query, "aggregations": [{"count": {}}]}
         response = self.call("run_aggregation_query", partition_id=self.partition, aggregation_query=counted)
         results = response.batch.aggregation_results[0].aggregate_properties
         yield f"count {query}: {[(name, value.integer_value) for name, value in results.items()]}"
+
+
+def scans_array(query: Message) -> bool:
+    """The emulator then gives an entity once for each of its values. Google documents that one retrieval has it once."""
+    operator = query.get("filter", {}).get("property_filter", {}).get("op")
+    return "'list'" in str(query) and ("order" in query or operator not in ("EQUAL", "IN"))
 
 
 def entities_of(results: Any) -> str:
