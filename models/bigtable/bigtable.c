@@ -100,6 +100,7 @@ static void handle(void *memory, const struct model_request *request, struct mod
         bt_get_app_profile,
         bt_create_app_profile,
         bt_drop_row_range,
+        bt_get_client_configuration,
     };
     struct bt_state *state = memory;
     struct bt_call call = {.state = state, .request = request, .replies = replies};

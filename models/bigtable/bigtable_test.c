@@ -549,6 +549,21 @@ static void a_read_refuses_an_empty_range_and_a_missing_family(void **state)
     testkit_close(kit);
 }
 
+static void a_client_is_told_to_poll_its_configuration_rarely(void **state)
+{
+    (void)state;
+    struct testkit *kit = start_with_rows();
+    const struct model_replies replies =
+        handle(kit,
+               &bigtable_get_client_configuration_method,
+               NEW(get_client_configuration_request, .instance_name = B("projects/p/instances/i")));
+    const struct bigtable_client_configuration *given = replies.items[0].payload;
+    const struct bigtable_polling_configuration *polling = given->polling_configuration;
+    assert_true(polling->polling_interval->seconds >= 300);
+    assert_true(polling->validity_duration->seconds >= polling->polling_interval->seconds);
+    testkit_close(kit);
+}
+
 static void tables_are_consistent(void **state)
 {
     (void)state;
@@ -575,4 +590,5 @@ TEST_MAIN(bigtable_model,
           TEST_CLAUSES("BT-34", a_delete_needs_a_range_of_whole_milliseconds),
           TEST_CLAUSES("BT-38", only_listed_profiles_exist_once_some_are_listed),
           TEST_CLAUSES("BT-39", a_read_refuses_an_empty_range_and_a_missing_family),
+          TEST(a_client_is_told_to_poll_its_configuration_rarely),
           TEST(tables_are_consistent))

@@ -1,4 +1,4 @@
-/* ReadRows (BT-11), SampleRowKeys and PingAndWarm. */
+/* ReadRows (BT-11), SampleRowKeys, PingAndWarm and GetClientConfiguration. */
 #include "models/bigtable/range.h"
 #include "models/bigtable/state.h"
 
@@ -198,4 +198,14 @@ struct bt_error bt_sample_row_keys(struct bt_call *call)
 struct bt_error bt_ping_and_warm(struct bt_call *call)
 {
     return bt_reply(call, SCRATCH_NEW(&call->state->scratch, struct bigtable_opaque, 1));
+}
+
+/* google/bigtable/v2/session.proto allows only a positive polling interval, and without one Java's client polls
+ * in a tight loop. No source gives the service's interval. This configuration never changes, so it is a year. */
+struct bt_error bt_get_client_configuration(struct bt_call *call)
+{
+    static const struct proto_duration year = {.seconds = 365 * 24 * 3600};
+    static const struct bigtable_polling_configuration polling = {&year, &year};
+    static const struct bigtable_client_configuration configuration = {&polling};
+    return bt_reply(call, &configuration);
 }

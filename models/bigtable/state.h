@@ -246,9 +246,10 @@ uint64_t bt_occasion(void *state, const struct port_method *method, const void *
 
 /* The methods. Each one replies itself unless it returns an error. */
 typedef struct bt_error bt_method(struct bt_call *call);
-bt_method bt_mutate_row, bt_mutate_rows;                                  /* writes.c */
-bt_method bt_check_and_mutate_row, bt_read_modify_write_row;              /* transactions.c */
-bt_method bt_read_rows, bt_sample_row_keys, bt_ping_and_warm;             /* reads.c */
+bt_method bt_mutate_row, bt_mutate_rows;                     /* writes.c */
+bt_method bt_check_and_mutate_row, bt_read_modify_write_row; /* transactions.c */
+bt_method bt_read_rows, bt_sample_row_keys, bt_ping_and_warm,
+    bt_get_client_configuration;                                          /* reads.c */
 bt_method bt_create_table, bt_get_table, bt_list_tables, bt_delete_table; /* admin.c */
 bt_method bt_modify_column_families, bt_drop_row_range;                   /* admin.c */
 bt_method bt_get_app_profile, bt_create_app_profile;                      /* profiles.c */

@@ -63,7 +63,7 @@ static const char reads[] =
     "GetQueue ListQueues GetObject ReadObject ListObjects GetBucket Metadata Fetch "
     "ListOffsets DescribeProducers ListTransactions List Stat GetStatus ListStatus "
     "GetDocument BatchGetDocuments ListDocuments ListCollectionIds RunQuery RunAggregationQuery "
-    "connect session read GET HEAD";
+    "GetClientConfiguration connect session read GET HEAD";
 
 const struct failure_catalogue failure_catalogue = {tables, ARRAY_COUNT(tables), reads};
 

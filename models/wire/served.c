@@ -6,18 +6,6 @@
 #include "sim/os/words.h"
 #include "sinks/port/fields.h"
 
-/* The model's method for a name in a list of them; empty if it is not listed. */
-static struct bytes method_for(const char *methods, struct bytes name)
-{
-    for (struct bytes rest = bytes_of_text(methods); rest.size > 0;) {
-        struct bytes method = words_split(&rest, ' ');
-        if (bytes_equal(words_split(&method, '='), name)) {
-            return method.size > 0 ? method : name;
-        }
-    }
-    return (struct bytes){0};
-}
-
 static struct route route_in(struct served_table table,
                              uint32_t service,
                              const struct served_api *api,
@@ -25,8 +13,8 @@ static struct route route_in(struct served_table table,
 {
     const struct port_service *port = table.items[service]->model->service;
     struct route route = {.service = service};
-    if (api->methods_or_null != NULL) {
-        name = method_for(api->methods_or_null, name);
+    if (api->methods_or_null != NULL && !words_contain(api->methods_or_null, name)) {
+        return route;
     }
     for (uint16_t i = 0; i < port->method_count && route.method == NULL; i++) {
         route.method = words_equal(name, port->methods[i]->name) ? port->methods[i] : NULL;

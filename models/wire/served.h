@@ -23,7 +23,7 @@ struct translation {
 
 struct served_api {
     const char *name;                       /* "google.pubsub.v1.Publisher" */
-    const char *methods_or_null;            /* with spaces, or as NAME=METHOD; NULL: all */
+    const char *methods_or_null;            /* with spaces; NULL: all */
     const struct translation *translations; /* ends with a zeroed one; may be NULL */
 };
 

@@ -103,13 +103,11 @@ static void add_details(struct text_pool *scratch,
     injected_status_complete(scratch, BIGTABLE_RETRY_DELAY, status);
 }
 
-/* Java's client asks for its configuration at its start, and keeps its defaults after an empty
- * response. PingAndWarm gives that, and has a request of the same form. */
 static const struct served_api apis[] = {
     {.name = "google.bigtable.v2.Bigtable",
      .methods_or_null =
          "MutateRow MutateRows CheckAndMutateRow ReadModifyWriteRow ReadRows SampleRowKeys "
-         "PingAndWarm GetClientConfiguration=PingAndWarm"},
+         "PingAndWarm GetClientConfiguration"},
     {.name = "google.bigtable.admin.v2.BigtableTableAdmin"},
     {.name = "google.bigtable.admin.v2.BigtableInstanceAdmin"},
     {0},
