@@ -64,6 +64,11 @@ static void each_form_gives_its_samples(void **state)
         {"{'receivedMessages':[{'ackId':'A','message':{'attributes':{'id':'1'}}}]}",
          "{'@data':'','@attributes':{'id':'1'}}\n"},
         {"{'topic':'t','partition':1,'offset':2,'key':1,'payload':3,'own':4}", "no capture"},
+        {KCAT("'key':null,'payload':'{}','own':4"),
+         "c:1: expected a message as kcat -J writes it, with a key and a payload and no added "
+         "member"},
+        {"{'ackId':'A','message':{},'own':4}",
+         "c:1: expected a message with its 'ackId', and no added member"},
         {"{'id':{n},'offset':1,'payload':'x'}", "no capture"},
     };
     for (size_t i = 0; i < ARRAY_COUNT(cases); i++) {

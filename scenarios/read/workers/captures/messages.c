@@ -47,7 +47,7 @@ static bool has(struct bytes text, const char *part)
 
 /* --- the forms --------------------------------------------------------------------------------- */
 
-/* Whether a mapping has all of the required members, and only allowed ones. */
+/* Whether a mapping has all of the required members, and only allowed ones; nullptr allows all. */
 static bool has_shape(const struct document_node *node, const char *required, const char *allowed)
 {
     size_t missing = 0;
@@ -57,7 +57,7 @@ static bool has_shape(const struct document_node *node, const char *required, co
     bool is_allowed = node->kind == DOCUMENT_MAPPING;
     for (const struct document_node *at = node->first; at != nullptr; at = at->next) {
         missing -= missing > 0 && words_contain(required, bytes_of_text(at->key));
-        is_allowed &= words_contain(allowed, bytes_of_text(at->key));
+        is_allowed &= allowed == nullptr || words_contain(allowed, bytes_of_text(at->key));
     }
     return is_allowed && missing == 0;
 }
@@ -174,8 +174,10 @@ static void read_messages(struct reading *reading, const struct document_node *a
             } else {
                 document_refuse(&reading->file,
                                 node,
-                                reading->is_kafka ? "expected a message as kcat -J writes it"
-                                                  : "expected a message with its \"ackId\"");
+                                reading->is_kafka
+                                    ? "expected a message as kcat -J writes it, with a key and a "
+                                      "payload and no added member"
+                                    : "expected a message with its \"ackId\", and no added member");
             }
         }
     }
@@ -469,10 +471,13 @@ struct capture captured_messages_read(struct text_pool *pool,
     }
     const struct document_node *first =
         all->first == nullptr ? nullptr : first_message(all->first, &(bool){false});
-    if (first == nullptr || !(is_of_kcat(first) || is_received(first))) {
+    /* An edited capture must be refused. As plain samples, it would keep its credentials. */
+    reading.is_kafka =
+        first != nullptr &&
+        (is_of_kcat(first) || has_shape(first, "topic partition offset broker", nullptr));
+    if (first == nullptr || !(reading.is_kafka || has_shape(first, "ackId message", nullptr))) {
         return (struct capture){.summary = ""};
     }
-    reading.is_kafka = is_of_kcat(first);
     read_messages(&reading, all);
     if (reading.file.problem_or_null == nullptr) {
         convert(&reading, rows);

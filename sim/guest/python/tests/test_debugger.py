@@ -54,13 +54,26 @@ def free_port() -> int:
 @pytest.fixture(scope="module")
 def failure(tmp_path_factory: pytest.TempPathFactory) -> Path:
     out = tmp_path_factory.mktemp("failures")
-    quick = "--seeds 1-8 --stop-at any --shrink-for 0s --repeat 0 --jobs 1".split()
+    quick = [
+        "--seeds",
+        "1-8",
+        "--stop-at",
+        "any",
+        "--shrink-for",
+        "0s",
+        "--repeat",
+        "0",
+        "--jobs",
+        "1",
+    ]
     sinkproof("check", SINK, "--out", out, *quick).communicate()
     return min(out.glob("*.json"))
 
 
 def test_an_ide_stops_at_the_finding(failure: Path) -> None:
-    digest = re.findall(r"digest \w+", sinkproof("replay", failure, "--sink", SINK).communicate()[0])
+    digest = re.findall(
+        r"digest \w+", sinkproof("replay", failure, "--sink", SINK).communicate()[0]
+    )
     port = free_port()
     with sinkproof("debug", failure, "--debug-port", port) as run:
         assert run.stdout is not None

@@ -31,7 +31,7 @@ class Prompt(pdb.Pdb):
             super().set_continue()
 
     def do_quit(self, arg: str) -> bool:
-        """Leave the debugger, and let the run finish."""
+        """Leave the debugger, and let the run go on."""
         self.clear_all_breaks()
         self.set_continue()
         return True
