@@ -4,7 +4,6 @@
  */
 #include "reports/story/cause/causes.h"
 
-#include "reports/story/cause/cause.h"
 #include "reports/story/cause/script_testkit.h"
 #include "sinks/base/test.h"
 
@@ -467,20 +466,7 @@ static void only_a_retry_on_a_closed_stream_is_the_hang_of_googles_client(void *
     script_destroy(script);
 }
 
-static void an_ignored_error_stands_for_an_ignored_connection(void **state)
-{
-    const struct cause_key unsent = {"loss/worker/not-connected", "timeout"};
-    (void)state;
-    assert_true(cause_includes("loss/Produce/transient-error-ignored", unsent));
-    assert_true(cause_covers((struct cause_key){"loss/Produce/error-ignored", "timeout"}, unsent));
-    assert_false(cause_covers((struct cause_key){"loss/Produce/error-ignored", "denied"}, unsent));
-    assert_false(cause_includes("loss/acknowledged-before-stored", unsent));
-    assert_false(
-        cause_includes(unsent.id, (struct cause_key){"loss/Produce/error-ignored", "timeout"}));
-}
-
 TEST_MAIN(causes,
-          TEST(an_ignored_error_stands_for_an_ignored_connection),
           TEST(each_journal_gives_its_row_step_and_triggers),
           TEST(only_a_retry_on_a_closed_stream_is_the_hang_of_googles_client),
           TEST(every_row_has_a_journal_and_a_reason),

@@ -460,8 +460,6 @@ static bool set_finding(struct script_state *state, struct bytes word, const cha
         finding->other = 2;
     } else if (words_equal(word, "place")) {
         finding->resource = world_resource(&state->world, BYTES_LITERAL("place"));
-    } else if (words_equal(word, "at-end")) {
-        state->decided = UINT32_MAX; /* The oracle decides after the last entry. */
     } else if (words_equal(word, "decided")) {
         state->decided = state->journal.count - 1; /* The run goes on after the violation. */
     } else {
@@ -669,8 +667,7 @@ struct scripted_run script_play(struct script *script, enum finding_class class,
         add_word(script, word);
     }
     if (state->decided != 0) {
-        state->finding.position =
-            state->decided == UINT32_MAX ? state->journal.count : state->decided;
+        state->finding.position = state->decided;
     }
     struct judge_log *all = &state->transcript->violations;
     all->items[all->count++] =

@@ -133,7 +133,36 @@ static void a_status_counts_only_as_a_word_of_a_message(void **state)
     text_pool_fini(&texts);
 }
 
+static void each_form_of_a_trace_is_shortened(void **state)
+{
+    (void)state;
+#define OWN     "\tat com.acme.A.f(A.java:1)\n"
+#define HEADING "Traceback (most recent call last):\n"
+    static const char *const traces[][2] = {
+        /* clang-format off */
+        {"", ""},
+        {OWN OWN OWN "and another:\n" OWN, "at A.f(A.java:1)\nat A.f(A.java:1)\n"},
+        {"a.X: m\n" OWN, "X: m\nat A.f(A.java:1)\n"},
+        {"a.X: a.Y: m\nCaused by: a.Y: m\n" OWN, "Y: m\nat A.f(A.java:1)\n"},
+        {"a.X\nCaused by: a.Y\n" OWN, "X\ncaused by Y\nat A.f(A.java:1)\n"},
+        {"a.X\n\tat com.google.x.B.g(B.java:2)\n\tat com.google.y.A$In$a.f(A.java:1)\n", "X\nat In.f(A.java:1)\n"},
+        {"a.X\n\tat StreamExecCalc$1.f(x)\n\tat StreamExec.b.A.f(A.java:1)\n\tat main(x)\n", "X\nat A.f(A.java:1)\n"},
+        {"  File \"a.py\", line 1, in f\n\nX: m\nmore\n", "X: m\nat f (a.py:1)\n"},
+        {HEADING "_X: m\n" HEADING "Y: n\n", "Y: n\n"},
+        {HEADING "X: m\n" HEADING "Y: n\n" HEADING "Z: o\n", "Z: o\ncaused by X: m\n"},
+        /* clang-format on */
+    };
+    struct text_pool texts = {0};
+    for (size_t i = 0; i < ARRAY_COUNT(traces); i++) {
+        assert_string_equal(stack_trace_shorten(&texts, bytes_of_text(traces[i][0])), traces[i][1]);
+    }
+    assert_true(stack_trace_mentions(&texts, BYTES_LITERAL("429 rows"), "429"));
+    assert_false(stack_trace_mentions(&texts, BYTES_LITERAL("X: 1429 429_a"), "429"));
+    text_pool_fini(&texts);
+}
+
 TEST_MAIN(stack_trace,
+          TEST(each_form_of_a_trace_is_shortened),
           TEST(a_status_counts_only_as_a_word_of_a_message),
           TEST(a_short_trace_has_only_the_frames_of_the_sink),
           TEST(java_gives_the_root_cause_and_the_innermost_frame_of_the_sink),

@@ -40,8 +40,15 @@ static void each_form_names_its_kind(void **state)
 static void what_names_nothing_is_refused(void **state)
 {
     (void)state;
-    static const char *const bad[] = {
-        "", "record", "record x", "identity ", "0x", "0x12345678901234567", "writer", "record  1"};
+    static const char *const bad[] = {"",
+                                      "record",
+                                      "record x",
+                                      "identity ",
+                                      "0x",
+                                      "0x1g",
+                                      "0x12345678901234567",
+                                      "writer",
+                                      "record  1"};
     for (size_t i = 0; i < ARRAY_COUNT(bad); i++) {
         struct subject_filter filter = {0};
         assert_int_equal(subject_filter_parse(bad[i], &filter), ERR_INVALID);
