@@ -274,7 +274,7 @@ static void explain(const struct examination *examination)
                                        found->subject_kind == SUBJECT_RECORD ? diagnosis.record
                                                                              : found->subject));
         (void)snprintf(
-            slot->chain, sizeof slot->chain, "%s", story_chain_text(&run, found, &diagnosis));
+            slot->chain, sizeof slot->chain, "%s", outline_chain(&run, found, &diagnosis));
         (void)snprintf(slot->story,
                        sizeof slot->story,
                        "%s",

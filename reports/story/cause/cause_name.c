@@ -2,6 +2,7 @@
 
 #include "reports/story/cause/title.h"
 #include "reports/story/journal/entries.h"
+#include "reports/story/journal/message_text.h"
 #include "reports/story/journal/phrase.h"
 #include "reports/story/journal/stack_trace.h"
 #include "sim/core/ledger/oracle_ledger.h"
@@ -48,22 +49,13 @@ static unsigned take_circumstances(struct bytes *id)
     return bits;
 }
 
-static struct bytes last_word(struct bytes id)
-{
-    size_t start = id.size;
-    while (start > 0 && id.data[start - 1] != '/') {
-        start--;
-    }
-    return (struct bytes){id.data + start, id.size - start};
-}
-
 /* A sink that ignores errors gets one of these steps, depending on the error. Returns its place from 1, and
  * takes it off the id; or 0. */
 static size_t take_ignored_error(struct bytes *id)
 {
     static const enum step_kind kinds[] = {
         STEP_ERROR_IGNORED, STEP_TRANSIENT_ERROR_IGNORED, STEP_NOT_STORED, STEP_DISCARDED_AT_ERROR};
-    const struct bytes word = last_word(*id);
+    const struct bytes word = message_last_part(*id);
     for (size_t i = 0; i < ARRAY_COUNT(kinds); i++) {
         if (words_equal(word, step_types[kinds[i]].word)) {
             id->size -= word.size;
@@ -84,13 +76,13 @@ static bool is_variant(struct bytes id, struct bytes other)
         {STEP_RESTORED, STEP_ZOMBIE},
         {STEP_DISCARDED_AT_ERROR, STEP_DISCARDED_AT_CONFLICT},
     };
-    const size_t size = id.size - last_word(id).size;
+    const size_t size = id.size - message_last_part(id).size;
     bool is_pair = false;
     for (size_t i = 0; i < ARRAY_COUNT(pairs); i++) {
-        is_pair |= words_equal(last_word(id), step_types[pairs[i][0]].word) &&
-                   words_equal(last_word(other), step_types[pairs[i][1]].word);
+        is_pair |= words_equal(message_last_part(id), step_types[pairs[i][0]].word) &&
+                   words_equal(message_last_part(other), step_types[pairs[i][1]].word);
     }
-    return is_pair && size == other.size - last_word(other).size &&
+    return is_pair && size == other.size - message_last_part(other).size &&
            memcmp(id.data, other.data, size) == 0;
 }
 
@@ -105,7 +97,7 @@ static bool covers_triggers(struct cause_key known, const char *triggers)
 static bool explains(struct cause_key known, struct bytes candidates, const char *triggers)
 {
     struct bytes stem = bytes_of_text(known.id);
-    const struct bytes word = last_word(stem);
+    const struct bytes word = message_last_part(stem);
     if (!words_skip(&stem, "loss/") || words_skip(&stem, "undetermined")) {
         return false;
     }
@@ -300,12 +292,9 @@ static const char *failure_name(const struct traced_run *run, uint32_t failure)
         const char *type = stack_at(run, failure).type;
         return type[0] == '\0' ? "exception" : type;
     }
-    return entry->a == PORT_CODE_NONE || entry->a == PORT_OK
-               ? sink_reason_name(entry->code)
-               : text_format(run->texts,
-                             "%s.%s",
-                             sink_reason_name(entry->code),
-                             port_code_name((uint8_t)entry->a));
+    const char *reason = sink_reason_name(entry->code);
+    const bool has_status = entry->a != PORT_CODE_NONE && entry->a != PORT_OK;
+    return has_status ? phrase(run, "%s.%s", reason, port_code_name((uint8_t)entry->a)) : reason;
 }
 
 /* A leak is named by what grows, and by the kind of entry at which it does. */
@@ -407,24 +396,19 @@ void cause_name(const struct traced_run *run,
     for (size_t i = 0;
          diagnosis->step == STEP_UNDETERMINED && diagnosis->candidates[i] != STEP_UNKNOWN;
          i++) {
-        word = text_format(run->texts, "%s/%s", word, step_types[diagnosis->candidates[i]].word);
+        word = phrase(run, "%s/%s", word, step_types[diagnosis->candidates[i]].word);
     }
     triggers_add(&cause->triggers, diagnosis->triggers);
     for (unsigned i = 0; i < CIRCUMSTANCE_COUNT; i++) {
         if ((diagnosis->circumstances >> i & 1) != 0) {
-            word = text_format(run->texts, "%s%s", word, circumstances[i].ending);
-            title = text_format(run->texts, "%s%s", title, circumstances[i].clause);
+            word = phrase(run, "%s%s", word, circumstances[i].ending);
+            title = phrase(run, "%s%s", title, circumstances[i].clause);
         }
     }
     cause->severity = severity_of(diagnosis);
-    keep_id(text_format(run->texts,
-                        "%s/%s%s%s%s",
-                        severity_name(cause->severity),
-                        call,
-                        call[0] == '\0' ? "" : "/",
-                        word,
-                        hazard_types[diagnosis->hazard].ending),
-            cause->id);
+    word = call[0] == '\0' ? word : phrase(run, "%s/%s", call, word);
+    const char *ending = hazard_types[diagnosis->hazard].ending;
+    keep_id(phrase(run, "%s/%s%s", severity_name(cause->severity), word, ending), cause->id);
     cause->hazard = diagnosis->hazard;
     (void)snprintf(cause->title, sizeof cause->title, "%s", title);
 }

@@ -15,6 +15,7 @@
 #include "sim/os/words.h"
 
 #include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -336,7 +337,7 @@ add_entry(struct script *script, const struct word *word, struct bytes digits, c
         records[i] = (record_id)(digits.data[i] - '0');
     }
     struct transcript_detail *detail = add_detail(state);
-    detail->text = is_wire ? "" : text;
+    detail->text = is_wire ? "" : text[0] == '\0' && kind == HOST_CALL ? word->name : text;
     detail->message =
         (struct printed_message){.method = is_wire ? state->method : method_named(state, ""),
                                  .text = "",
@@ -349,11 +350,12 @@ add_entry(struct script *script, const struct word *word, struct bytes digits, c
     const char *failure = word->code == FAULT_REFUSED ? "connection_refused" : text;
     const bool has_request =
         is_effect || is_wire || (is_fault && IS_ONE_OF(word->code, FAULT_AMBIGUOUS, FAULT_OUTAGE));
+    const bool is_usual = kind == WIRE_ISSUED && text[0] == '\0';
     const char *resource = state->is_elsewhere ? "other" : "place";
     const struct journal_entry entry = {
         .time = state->now,
         .kind = kind,
-        .code = word->code,
+        .code = is_usual ? (uint8_t)state->method->id : word->code,
         .lane = lane_of(state, kind),
         .attempt = state->attempt,
         .record = is_wire || has_checkpoint ? 0 : number,
@@ -415,6 +417,8 @@ static bool set_program(struct script_state *state, struct bytes word)
         for (size_t i = 0; i < RECORDS; i++) {
             state->records[i].record.value = BYTES_LITERAL("{\"n\": 1}");
         }
+    } else if (words_equal(word, "retraction")) {
+        state->records[1].record.change = SINK_UPDATE_BEFORE;
     } else if (words_equal(word, "bigquery")) {
         state->service.type = catalogue_model(BYTES_LITERAL("bigquery"));
     } else if (words_equal(word, "full")) {
@@ -444,6 +448,10 @@ static bool set_finding(struct script_state *state, struct bytes word, const cha
         add_detail(state)->data = bytes_of_text(text); /* of the thread that hangs */
     } else if (words_equal(word, "no-record")) {
         finding->record = 0;
+    } else if (words_equal(word, "of-committable")) {
+        finding->record = 0;
+        finding->subject_kind = SUBJECT_IDENTITY;
+        finding->subject = 2; /* that of stage1 */
     } else if (words_equal(word, "of-second")) {
         finding->record = 2;
     } else if (words_equal(word, "readers")) {
@@ -496,7 +504,8 @@ static bool set_details(struct script *script, struct bytes word, const char *te
     struct script_state *state = &script->state;
     struct transcript_detail *detail = &state->transcript->details[state->transcript->count - 1];
     const uint32_t last = state->journal.count - 1;
-    struct journal_entry *entry = &state->journal.chunks[0][last];
+    struct journal_entry *entry =
+        &state->journal.chunks[last / JOURNAL_CHUNK][last % JOURNAL_CHUNK];
     if (words_equal(word, "differs")) {
         entry->value = last; /* Its bytes are those of no other entry. */
     } else if (words_equal(word, "named")) {
@@ -589,6 +598,24 @@ static bool add_aside(struct script_state *state, struct bytes word)
     return false;
 }
 
+/* The program prints its text, or calls a client. */
+static bool add_action(struct script_state *state, struct bytes word, const char *text)
+{
+    const bool is_output = words_skip(&word, "says");
+    if (!is_output && !words_skip(&word, "does")) {
+        return false;
+    }
+    state->transcript->actions[state->transcript->action_count++] = (struct action){
+        .time = state->now,
+        .lane = state->job.feed_or_null == NULL ? 0 : lane_make(LANE_WRITER, state->subtask),
+        .attempt = state->attempt,
+        .record = word.size == 0 ? 0 : (record_id)(word.data[0] - '0'),
+        .is_output = is_output,
+        .text = bytes_of_text(text),
+        .position = state->journal.count};
+    return true;
+}
+
 static struct bytes take_digits(struct bytes *word)
 {
     const size_t size = word->size;
@@ -608,7 +635,7 @@ static void add_word(struct script *script, struct bytes rest)
             !set_previous(state, word) && !set_details(script, word, text)) {
             set_next(state, word);
         }
-    } else if (!add_aside(state, word)) {
+    } else if (!add_aside(state, word) && !add_action(state, word, text)) {
         const struct bytes digits = take_digits(&word);
         size_t i = 0;
         while (!words_equal(word, words[i].name)) {
@@ -634,6 +661,12 @@ static void begin_run(struct script *script, enum finding_class class)
     state->transcript = transcript_init(script->transcript_memory, &state->log);
     state->finding.class = (uint8_t) class;
     state->finding.record = 1;
+    if (class != FINDING_NONE) {
+        (void)snprintf(state->finding.message,
+                       sizeof state->finding.message,
+                       "%s: " SCRIPT_MESSAGE,
+                       finding_class_heading(class));
+    }
     state->finding.other = is_changelog ? 1 : class == FINDING_ORDER ? 2 : 0;
     arena_init(&state->arena, script->arena_memory, ARENA_SIZE, ARENA_SIZE);
     journal_init(&state->journal, &state->arena);
@@ -664,7 +697,13 @@ struct scripted_run script_play(struct script *script, enum finding_class class,
     begin_run(script, class);
     struct bytes rest = bytes_of_text(text);
     for (struct bytes word = BYTES_LITERAL("start"); word.size > 0; word = bytes_next_word(&rest)) {
-        add_word(script, word);
+        const struct bytes group = words_split(&word, '*');
+        const long count = word.size == 0 ? 1 : strtol(text_copy(&script->texts, word), NULL, 10);
+        for (long i = 0; i < count; i++) {
+            for (struct bytes left = group; left.size > 0;) {
+                add_word(script, words_split(&left, ','));
+            }
+        }
     }
     if (state->decided != 0) {
         state->finding.position = state->decided;

@@ -3,7 +3,7 @@
  * Each word adds one journal entry, and its digits are records or a checkpoint. For example,
  * "read1 send1:Produce denied release1" delivers record 1, sends it in a Produce request, gets
  * PERMISSION_DENIED, and acknowledges it. A word that begins with a plus changes the run, the finding
- * or the previous entry. script_testkit.c lists all words.
+ * or the previous entry. "send,ok*3" repeats its words. script_testkit.c lists all words.
  *
  * The finding is about record 1, at the last entry. For FINDING_FINAL_VALUE, records 1, 2 and 3 have
  * one key, record 3 deletes it, and the finding is about the record that was read last. */
@@ -12,6 +12,8 @@
 
 #include "reports/story/journal/transcript.h"
 #include "sim/core/result.h"
+
+#define SCRIPT_MESSAGE "as the oracle says"
 
 struct script;
 

@@ -36,16 +36,12 @@ struct follower {
 
 bool chain_are_equal(const struct traced_run *run, record_id a, record_id b)
 {
-    const struct source_log *log =
-        run->transcript_or_null == NULL ? NULL : run->transcript_or_null->log;
-    if (a == 0 || b == 0 || a == b) {
+    const struct transcript *transcript = run->transcript_or_null;
+    if (a == b || transcript == NULL || !transcript->log->equal_payloads) {
         return a != 0 && a == b;
     }
-    if (log == NULL || !log->equal_payloads) {
-        return false;
-    }
-    return a <= log->record_count && b <= log->record_count &&
-           log->records[a - 1].digest == log->records[b - 1].digest;
+    const uint32_t count = transcript->log->record_count;
+    return a - 1 < count && b - 1 < count && record_at(run, a)->digest == record_at(run, b)->digest;
 }
 
 uint32_t chain_index_in(const struct traced_run *run,
@@ -165,12 +161,7 @@ static struct bytes waits_in(const struct follower *follower, const struct journ
     if (effect->kind != WORLD_CREATED || follower->chain.carries[effect->request]) {
         return follower->buffer;
     }
-    const struct bytes name = world_resource_name(follower->run->world, effect->resource);
-    size_t start = name.size;
-    while (start > 0 && name.data[start - 1] != '/') {
-        start--;
-    }
-    return (struct bytes){name.data + start, name.size - start};
+    return message_last_part(world_resource_name(follower->run->world, effect->resource));
 }
 
 static bool follow_effect(struct follower *follower, const struct journal_entry *entry)
@@ -358,12 +349,8 @@ struct chain chain_of_record(const struct traced_run *run, record_id record)
 struct chain chain_to_reader(const struct traced_run *run, record_id record, uint8_t reader_class)
 {
     const uint32_t count = run->world->journal->count;
-    size_t requests = 1;
     CHECK(journal_first(run->world->journal) == 0);
-    for (uint32_t at = 0; at < count; at++) {
-        const size_t request = trace_entry(run, at)->request;
-        requests = request < requests ? requests : request + 1;
-    }
+    const uint32_t requests = search_request_limit(run);
     struct follower follower = {
         .run = run,
         .chain = {record,

@@ -159,13 +159,12 @@ static const char *effect_text(const struct traced_run *run, const struct key_ef
 const char *key_history_text(const struct traced_run *run, const struct key_history *history)
 {
     const uint32_t first = history->count > EFFECTS_SHOWN ? history->count - EFFECTS_SHOWN : 0;
-    const char *text =
-        first == 0 ? "" : text_format(run->texts, "(%" PRIu32 " earlier changes)\n", first);
+    const char *text = first == 0 ? "" : phrase(run, "(%" PRIu32 " earlier changes)\n", first);
     record_id newest = 0;
     for (uint32_t i = 0; i < history->count; i++) {
         newest = history->effects[i].record > newest ? history->effects[i].record : newest;
         if (i >= first) {
-            text = text_format(run->texts, "%s%s", text, effect_text(run, &history->effects[i]));
+            text = phrase(run, "%s%s", text, effect_text(run, &history->effects[i]));
         }
     }
     const struct source_log *log = run->transcript_or_null->log;
@@ -175,8 +174,7 @@ const char *key_history_text(const struct traced_run *run, const struct key_hist
     }
     for (uint32_t i = count > EFFECTS_SHOWN / 2 ? count - EFFECTS_SHOWN / 2 : 0; i < count; i++) {
         if (history->records[i] > newest) {
-            text = text_format(
-                run->texts, "%snever    %s\n", text, change_text(run, history->records[i]));
+            text = phrase(run, "%snever    %s\n", text, change_text(run, history->records[i]));
         }
     }
     return text;

@@ -1,6 +1,6 @@
 #include "reports/story/facts/similarity.h"
 
-#include "reports/story/journal/entries.h"
+#include "reports/story/journal/search.h"
 #include "sinks/base/digest.h"
 
 #include <stdlib.h>
@@ -98,15 +98,13 @@ static struct tracker track(const struct traced_run *run)
         .eras = text_memory(run->texts, (size_t)count + 1, sizeof(uint32_t)),
     };
     size_t subtasks = 1;
-    size_t requests = 1;
     for (uint32_t at = 0; at < count; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
         const size_t index = lane_index_of(entry->lane);
         subtasks = index < subtasks ? subtasks : index + 1;
-        requests = entry->request < requests ? requests : (size_t)entry->request + 1;
         tracker.eras[at + 1] = tracker.eras[at] + (is_disturbance(entry) ? 1 : 0);
     }
-    tracker.failures = text_memory(run->texts, requests, sizeof(uint64_t));
+    tracker.failures = text_memory(run->texts, search_request_limit(run), sizeof(uint64_t));
     tracker.waiting = text_memory(run->texts, subtasks, sizeof(record_id));
     for (uint32_t at = 0; at < count; at++) {
         const struct journal_entry *entry = trace_entry(run, at);

@@ -1,8 +1,8 @@
 #include "reports/story/facts/tracking.h"
 
 #include "reports/story/facts/triggers.h"
-#include "reports/story/journal/entries.h"
 #include "reports/story/journal/message_text.h"
+#include "reports/story/journal/search.h"
 #include "sim/core/engine/group.h"
 #include "sim/core/outputs.h"
 
@@ -95,14 +95,7 @@ enum step_kind tracking_error_step(const struct traced_run *run, uint32_t error)
     if (code == PORT_ALREADY_EXISTS || fails_own_condition) {
         return STEP_CONFLICT_IGNORED;
     }
-    const bool is_transient = IS_ONE_OF(code,
-                                        PORT_UNAVAILABLE,
-                                        PORT_DEADLINE_EXCEEDED,
-                                        PORT_RESOURCE_EXHAUSTED,
-                                        PORT_ABORTED,
-                                        PORT_INTERNAL,
-                                        PORT_CANCELLED,
-                                        PORT_UNKNOWN);
+    const bool is_transient = HAS(run, error, error + 1, .codes = TRANSIENT_CODES);
     return code == PORT_OK ? STEP_NOT_STORED
            : is_transient  ? STEP_TRANSIENT_ERROR_IGNORED
                            : STEP_ERROR_IGNORED;
@@ -692,14 +685,13 @@ static void (*const handlers[JOURNAL_KIND_COUNT])(struct machine *) = {
 static void index_journal(struct machine *machine, uint32_t end)
 {
     const struct traced_run *run = machine->run;
-    uint32_t requests = 0;
+    const uint32_t requests = search_request_limit(run);
     for (uint32_t at = 0; at < run->world->journal->count; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
-        requests = entry->request > requests ? entry->request : requests;
         machine->record_count =
             entry->record < machine->record_count ? machine->record_count : entry->record + 1;
     }
-    machine->requests = text_memory(run->texts, (size_t)requests + 1, sizeof *machine->requests);
+    machine->requests = text_memory(run->texts, requests, sizeof *machine->requests);
     machine->records = text_memory(run->texts, machine->record_count, sizeof *machine->records);
     machine->saved = text_memory(run->texts, machine->checkpoint_count, sizeof *machine->saved);
     for (uint32_t at = 0; at < run->world->journal->count; at++) {
@@ -718,7 +710,7 @@ static void index_journal(struct machine *machine, uint32_t end)
             machine->staging |= is_own ? UINT32_MAX : bit_of(entry);
         }
     }
-    for (uint32_t id = 1; id < requests; id++) {
+    for (uint32_t id = 1; id + 1 < requests; id++) {
         struct request_facts *request = &machine->requests[id];
         const struct printed_message *message = trace_message(run, request->issued);
         request->target = chain_target_of(message);

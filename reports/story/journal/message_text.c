@@ -21,13 +21,6 @@
 #define PROSE_MAX     80u
 #define NAME_END_SIZE 8u
 
-enum wire_type {
-    WIRE_VARINT = 0,
-    WIRE_FIXED64 = 1,
-    WIRE_SIZED = 2,
-    WIRE_FIXED32 = 5
-};
-
 struct frame {
     const struct port_message *message;
     struct byte_reader reader;
@@ -69,27 +62,29 @@ static const char *escaped(struct text_pool *texts, const uint8_t *data, size_t 
     return text;
 }
 
+struct bytes message_last_part(struct bytes path)
+{
+    size_t start = path.size;
+    while (start > 0 && path.data[start - 1] != '/') {
+        start--;
+    }
+    return (struct bytes){path.data + start, path.size - start};
+}
+
 const char *message_short_name(struct text_pool *texts, struct bytes name, uint32_t parts)
 {
     const char *text = "";
-    size_t end = name.size;
-    for (uint32_t i = 0; i < parts && end > 0; i++) {
-        size_t start = end;
-        while (start > 0 && name.data[start - 1] != '/') {
-            start--;
+    for (uint32_t i = 0; i < parts && name.size > 0; i++) {
+        const struct bytes part = message_last_part(name);
+        const bool is_long = part.size > NAME_PART_MAX;
+        const char *shown = escaped(texts, part.data, is_long ? NAME_END_SIZE : part.size);
+        if (is_long) { /* A digest keeps two names distinct. */
+            const unsigned digest = (unsigned)(digest_bytes(part) & 0xffff);
+            const char *end = escaped(texts, part.data + part.size - NAME_END_SIZE, NAME_END_SIZE);
+            shown = text_format(texts, "%s.[%04x].%s", shown, digest, end);
         }
-        const char *part =
-            end - start <= NAME_PART_MAX
-                ? escaped(texts, name.data + start, end - start)
-                : text_format(
-                      texts,
-                      "%s.[%04x].%s", /* a digest keeps two names distinct */
-                      escaped(texts, name.data + start, NAME_END_SIZE),
-                      (unsigned)(digest_bytes((struct bytes){name.data + start, end - start}) &
-                                 0xffff),
-                      escaped(texts, name.data + end - NAME_END_SIZE, NAME_END_SIZE));
-        text = text_format(texts, "%s%s%s", part, i == 0 ? "" : "/", text);
-        end = start == 0 ? 0 : start - 1;
+        text = text_format(texts, "%s%s%s", shown, i == 0 ? "" : "/", text);
+        name.size -= part.size + (part.size < name.size);
     }
     return text;
 }
@@ -267,10 +262,11 @@ static void read_field(struct printer *printer, struct frame *frame)
     struct byte_reader *reader = &frame->reader;
     const uint64_t tag = byte_reader_varint(reader);
     const uint64_t wire = tag & 7;
-    const uint64_t number = wire == WIRE_FIXED64   ? byte_reader_u64_le(reader)
-                            : wire == WIRE_FIXED32 ? byte_reader_u32_le(reader)
-                                                   : byte_reader_varint(reader);
-    const struct bytes value = byte_reader_bytes(reader, wire == WIRE_SIZED ? (size_t)number : 0);
+    const uint64_t number = wire == PORT_WIRE_FIXED64   ? byte_reader_u64_le(reader)
+                            : wire == PORT_WIRE_FIXED32 ? byte_reader_u32_le(reader)
+                                                        : byte_reader_varint(reader);
+    const struct bytes value =
+        byte_reader_bytes(reader, wire == PORT_WIRE_LENGTH ? (size_t)number : 0);
     const struct port_field *field = field_by_number(frame->message, tag >> 3);
     const char *label = field == NULL ? NULL : label_of(printer, frame, field);
     if (field != NULL) {
@@ -279,9 +275,9 @@ static void read_field(struct printer *printer, struct frame *frame)
     if (label == NULL || reader->failed) {
         return;
     }
-    if (wire == WIRE_SIZED) {
+    if (wire == PORT_WIRE_LENGTH) {
         add_sized(printer, field, label, value);
-    } else if (wire == WIRE_VARINT) {
+    } else if (wire == PORT_WIRE_VARINT) {
         add_number(printer, label, number);
     } else {
         add_field(printer, label, text_format(printer->context->texts, "0x%" PRIx64, number));
@@ -329,11 +325,8 @@ static const char *summary_of(const struct message_context *context,
         context->print->summary(message, value, &writer);
     }
     const size_t size = byte_writer_view(&writer).size;
-    return writer.size == 0 ? ""
-                            : text_format(context->texts,
-                                          "%s%s",
-                                          escaped(context->texts, buffer, size),
-                                          writer.size > size ? " ..." : "");
+    const char *text = size == 0 ? "" : escaped(context->texts, buffer, size);
+    return writer.size > size ? text_format(context->texts, "%s ...", text) : text;
 }
 
 struct message_copy message_copy_of(const struct message_context *context,

@@ -40,6 +40,9 @@ const char *message_records_field(struct text_pool *texts,
                                   const struct wiring_print *print,
                                   const struct printed_message *message);
 
+/* What follows the last slash, or else all of it. */
+struct bytes message_last_part(struct bytes path);
+
 /* The last parts of a path, with a long part abbreviated and unprintable bytes escaped. */
 const char *message_short_name(struct text_pool *texts, struct bytes name, uint32_t parts);
 

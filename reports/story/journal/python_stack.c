@@ -1,4 +1,5 @@
 /* The tracebacks of Python. */
+#include "reports/story/journal/message_text.h"
 #include "reports/story/journal/stack_trace.h"
 #include "sim/os/words.h"
 
@@ -53,15 +54,11 @@ static struct stack_trace read_python(struct text_pool *texts, struct stack_line
 static const char *short_frame(struct text_pool *texts, const char *line)
 {
     struct bytes rest = bytes_of_text(line + strlen(PYTHON_FRAME));
-    const char *path = text_copy(texts, words_split(&rest, '"'));
+    const char *file = text_copy(texts, message_last_part(words_split(&rest, '"')));
     (void)words_skip(&rest, ", line ");
     const char *number = text_copy(texts, words_split(&rest, ','));
     (void)words_skip(&rest, " in ");
-    return text_format(texts,
-                       "at %s (%s:%s)\n",
-                       text_copy(texts, rest),
-                       strrchr(path, '/') == NULL ? path : strrchr(path, '/') + 1,
-                       number);
+    return text_format(texts, "at %s (%s:%s)\n", text_copy(texts, rest), file, number);
 }
 
 static const char *shorten_python(struct text_pool *texts, struct stack_lines lines)

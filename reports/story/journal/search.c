@@ -79,3 +79,12 @@ uint32_t search_time(const struct traced_run *run, nanos time)
     }
     return at;
 }
+
+uint32_t search_request_limit(const struct traced_run *run)
+{
+    uint32_t last = 0;
+    for (uint32_t at = 0; at < run->world->journal->count; at++) {
+        last = entry_request(run, at) > last ? entry_request(run, at) : last;
+    }
+    return last + 1;
+}

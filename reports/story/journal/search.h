@@ -26,6 +26,9 @@ struct pattern {
 };
 
 #define CODE(code) (UINT64_C(1) << (code))
+#define TRANSIENT_CODES                                                                            \
+    (CODE(PORT_UNAVAILABLE) | CODE(PORT_DEADLINE_EXCEEDED) | CODE(PORT_RESOURCE_EXHAUSTED) |       \
+     CODE(PORT_ABORTED) | CODE(PORT_INTERNAL) | CODE(PORT_CANCELLED) | CODE(PORT_UNKNOWN))
 #define KINDS(...)                                                                                 \
     .kinds = (const uint8_t[])                                                                     \
     {                                                                                              \
@@ -34,6 +37,7 @@ struct pattern {
 #define EVENT(its_kind, code) .kind = (its_kind), .codes = CODE(code)
 #define ANY_START             KINDS(HOST_JOB_STARTED, HOST_REGION_STARTED)
 #define ANY_STORE             KINDS(WORLD_CREATED, WORLD_REPLACED)
+#define ANY_PROCESS_END       KINDS(HOST_CRASHED, HOST_CLOSED, HOST_HALF_FAILED)
 #define ANY_REQUEST_END       KINDS(WIRE_ANSWERED, WIRE_CANCELLED)
 #define JOB_EVENT(name)       EVENT(HOST_FLINK_JOB, FLINK_JOB_##name)
 #define ANY_MISSED_NOTIFICATION                                                                    \
@@ -57,6 +61,9 @@ uint32_t search_count(const struct traced_run *, uint32_t from, uint32_t until, 
 #define FOR_EACH_BACK(at, run, from, until, ...)                                                   \
     for (uint32_t at = LAST(run, from, until, __VA_ARGS__); (at) != 0;                             \
          (at) = LAST(run, from, at, __VA_ARGS__))
+
+/* An array by request needs this many items. */
+uint32_t search_request_limit(const struct traced_run *run);
 
 /* The first entry at or after a time, or later than another entry. It is the journal's count if there is none. */
 uint32_t search_time(const struct traced_run *run, nanos time);

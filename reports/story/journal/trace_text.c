@@ -5,6 +5,7 @@
 #include "reports/story/journal/engine_text.h"
 #include "reports/story/journal/message_text.h"
 #include "reports/story/journal/phrase.h"
+#include "reports/story/journal/search.h"
 #include "reports/timeline.h"
 #include "sim/core/engine/crash.h"
 #include "sim/core/engine/descriptor.h"
@@ -44,13 +45,8 @@ trace_find(const struct traced_run *run, enum journal_kind kind, uint32_t reques
 uint32_t trace_response(const struct traced_run *run, uint32_t issued, uint32_t before)
 {
     const uint32_t request = trace_entry(run, issued)->request;
-    for (uint32_t at = issued; at < before; at++) {
-        const struct journal_entry *entry = trace_entry(run, at);
-        if (entry->request == request && entry->kind == WIRE_ANSWERED) {
-            return at;
-        }
-    }
-    return NO_POSITION;
+    return request == 0 ? NO_POSITION
+                        : FIRST(run, issued, before, .kind = WIRE_ANSWERED, .request = request);
 }
 
 const char *trace_resource(const struct traced_run *run, uint32_t resource)
@@ -108,13 +104,8 @@ struct trace_call_parts trace_call_parts(const struct traced_run *run, uint32_t 
 {
     const struct journal_entry *entry = trace_entry(run, position);
     const uint32_t issued = trace_find(run, WIRE_ISSUED, entry->request, position + 1);
-    struct trace_call_parts call = {
-        issued == NO_POSITION ? "the call" : method_name(run, trace_entry(run, issued)),
-        trace_message(run, issued)->text,
-        "",
-        "",
-        "",
-        ""};
+    const char *method = is_found(issued) ? method_name(run, trace_entry(run, issued)) : "the call";
+    struct trace_call_parts call = {method, trace_message(run, issued)->text, "", "", "", ""};
     if (entry->kind != WIRE_ANSWERED) {
         return call;
     }
@@ -150,15 +141,11 @@ const char *
 trace_request_sentence(const struct traced_run *run, uint32_t position, const char *call)
 {
     const struct journal_entry *entry = trace_entry(run, position);
-    return text_format(
-        run->texts,
-        "%srequest %" PRIu32 "%s: %s",
-        entry->kind == WIRE_ISSUED ? "sends " : "",
-        entry->request,
-        trace_is_zombie(run, position)
-            ? text_format(run->texts, " (zombie of attempt %u)", (unsigned)entry->attempt)
-            : "",
-        call);
+    const char *verb = entry->kind == WIRE_ISSUED ? "sends " : "";
+    const char *zombie = trace_is_zombie(run, position)
+                             ? phrase(run, " (zombie of attempt %u)", entry->attempt)
+                             : "";
+    return phrase(run, "%srequest %u%s: %s", verb, entry->request, zombie, call);
 }
 
 static const char *name_at(const char *const *names_or_null, uint32_t index)
@@ -197,6 +184,7 @@ static const char *default_effect(const struct traced_run *run, const struct jou
     const struct model_type *model = model_of_entry(run, entry);
     const char *name = trace_resource(run, entry->resource);
     const char *cause = name_at(model->causes, entry->code);
+    const char *reader = name_at(model->readers, entry->code);
     const char *what =
         entry->record == 0 ? name : text_format(texts, "%s in %s", record_name(run, entry), name);
     switch (entry->kind) {
@@ -226,15 +214,9 @@ static const char *default_effect(const struct traced_run *run, const struct jou
     case WORLD_CHANGED:
         return remarked(run, text_format(texts, "%s was changed from outside", what), cause);
     case WORLD_VISIBLE:
-        return text_format(texts,
-                           "%s became visible to reader \"%s\"",
-                           what,
-                           name_at(model->readers, entry->code));
+        return phrase(run, "%s became visible to reader \"%s\"", what, reader);
     case WORLD_HIDDEN:
-        return text_format(texts,
-                           "%s is no longer visible to reader \"%s\"",
-                           what,
-                           name_at(model->readers, entry->code));
+        return phrase(run, "%s is no longer visible to reader \"%s\"", what, reader);
     default:
         return "";
     }
@@ -257,49 +239,40 @@ static bool is_hosted(const struct traced_run *run)
            engine_descriptor_of_run(run->world)->fetches_input;
 }
 
-static const char *fault_sentence(const struct traced_run *run, const struct journal_entry *entry)
+/* What follows "injected fault: ". */
+static const char *fault_text(const struct traced_run *run, const struct journal_entry *entry)
 {
+    const struct engine_descriptor *engine = engine_descriptor_of_run(run->world);
+    const struct failure *failure = failure_met(run->world, entry);
+    const bool holds_write =
+        engine->fetches_input && entry->code == FAULT_LATENCY && entry->request == 0;
     if (crash_is_of_other_task(entry)) {
-        return "injected fault: another task of the job fails";
+        return "another task of the job fails";
     }
     if (failure_is_of_look_up(entry)) {
-        return entry->code == FAULT_LATENCY
-                   ? "injected fault: a look-up takes 75 s"
-                   : "injected fault: the schema registry is unavailable (503)";
+        return entry->code == FAULT_LATENCY ? "a look-up takes 75 s"
+                                            : "the schema registry is unavailable (503)";
     }
-    const struct failure *failure = failure_met(run->world, entry);
-    if (engine_descriptor_of_run(run->world)->runs_cluster && entry->code == FAULT_CRASH) {
-        return entry->b == FLINK_JOB_TASK_FAULT ? "injected fault: an exception in a task"
-                                                : "injected fault: the cluster is killed";
+    if (engine->runs_cluster && entry->code == FAULT_CRASH) {
+        return entry->b == FLINK_JOB_TASK_FAULT ? "an exception in a task"
+                                                : "the cluster is killed";
     }
-    if (engine_descriptor_of_run(run->world)->fetches_input && entry->code == FAULT_CRASH) {
-        return entry->b == FEED_SIGTERM ? "injected fault: SIGTERM" : "injected fault: SIGKILL";
+    if (engine->fetches_input && entry->code == FAULT_CRASH) {
+        return entry->b == FEED_SIGTERM ? "SIGTERM" : "SIGKILL";
     }
-    const bool is_slow_write = engine_descriptor_of_run(run->world)->fetches_input &&
-                               entry->code == FAULT_LATENCY && entry->request == 0;
-    if (is_slow_write && entry->b == FEED_SIGSTOP) {
-        return text_format(run->texts,
-                           "injected fault: the process is suspended for %" PRIu64 " s",
-                           entry->a / NANOS_PER_S);
+    if (holds_write && entry->b == FEED_SIGSTOP) {
+        return phrase(run, "the process is suspended for %" PRIu64 " s", entry->a / NANOS_PER_S);
     }
-    const char *text =
-        text_format(run->texts,
-                    "injected fault: %s",
-                    failure != NULL && is_hosted(run) ? failure->name
-                    : is_slow_write                   ? "a write is held up"
-                    : entry->code == FAULT_SERVICE    ? "slow service"
-                                                   : fault_kind_name((enum fault_kind)entry->code));
-    if (entry->request != 0) {
-        text = text_format(run->texts, "%s on request %" PRIu32, text, entry->request);
-    }
-    if (failure != NULL && entry->record != 0 &&
-        engine_descriptor_of_run(run->world)->fetches_input) {
-        const bool is_copy = strcmp(failure->name, "aborted_only") != 0;
-        text = phrase(run,
-                      "%s, %s {record} %" PRIu32,
-                      text,
-                      is_copy ? "with a copy of" : "before",
-                      entry->record);
+    const char *text = failure != NULL && is_hosted(run) ? failure->name
+                       : holds_write                     ? "a write is held up"
+                       : entry->code == FAULT_SERVICE
+                           ? "slow service"
+                           : fault_kind_name((enum fault_kind)entry->code);
+    text = entry->request == 0 ? text : phrase(run, "%s on request %u", text, entry->request);
+    if (failure != NULL && entry->record != 0 && engine->fetches_input) {
+        const char *place =
+            strcmp(failure->name, "aborted_only") == 0 ? "before" : "with a copy of";
+        text = phrase(run, "%s, %s {record} %u", text, place, entry->record);
     }
     char lasting[REPORT_DURATION_SIZE];
     report_duration(entry->a, lasting);
@@ -312,10 +285,9 @@ static const char *fault_sentence(const struct traced_run *run, const struct jou
 /* Why a user's row does not fit its table, or "". */
 static const char *flaw_of(const struct traced_run *run, record_id record)
 {
-    const struct source_log *log =
-        run->transcript_or_null == NULL ? NULL : run->transcript_or_null->log;
-    const bool is_known = log != NULL && record != 0 && record <= log->record_count;
-    const char *flaw = is_known ? log->records[record - 1].flaw_or_null : NULL;
+    const struct transcript *transcript = run->transcript_or_null;
+    const bool is_known = transcript != NULL && record - 1 < transcript->log->record_count;
+    const char *flaw = is_known ? record_at(run, record)->flaw_or_null : NULL;
     return flaw == NULL ? "" : flaw;
 }
 
@@ -344,11 +316,10 @@ bool trace_is_zombie(const struct traced_run *run, uint32_t position)
 static const char *committable_name_or_null(const struct traced_run *run, uint32_t position)
 {
     const uint64_t identity = is_hosted(run) ? trace_entry(run, position)->identity : 0;
-    for (uint32_t at = position + 1; identity != 0 && at > journal_first(run->world->journal);
-         at--) {
-        const struct journal_entry *entry = trace_entry(run, at - 1);
-        const char *name = transcript_at(run->transcript_or_null, at - 1)->text;
-        if (entry->kind == HOST_STAGED && entry->identity == identity && name[0] != '\0') {
+    const uint32_t first = identity == 0 ? NO_POSITION : journal_first(run->world->journal);
+    FOR_EACH_BACK (at, run, first, position + 1, .kind = HOST_STAGED) {
+        const char *name = transcript_at(run->transcript_or_null, at)->text;
+        if (trace_entry(run, at)->identity == identity && name[0] != '\0') {
             return name;
         }
     }
@@ -387,10 +358,8 @@ static const char *release_sentence(const struct traced_run *run, const struct j
         [FEED_EXHAUSTED] = "deleted after its last attempt",
         [FEED_SETTLED] = "due, since the job has read all input and is idle",
     };
-    return text_format(run->texts,
-                       "%s is %s",
-                       record_name(run, entry),
-                       ways[entry->code < ARRAY_COUNT(ways) ? entry->code : 0]);
+    CHECK(entry->code < ARRAY_COUNT(ways));
+    return phrase(run, "{record} %u is %s", entry->record, ways[entry->code]);
 }
 
 const char *trace_sentence(const struct traced_run *run, uint32_t position)
@@ -423,7 +392,7 @@ const char *trace_sentence(const struct traced_run *run, uint32_t position)
         return release_sentence(run, entry);
     }
     if (entry->kind == HOST_INJECTED) {
-        return fault_sentence(run, entry);
+        return phrase(run, "injected fault: %s", fault_text(run, entry));
     }
     if (lane_kind_of(entry->lane) == LANE_SERVICE) {
         sentence = own_effect(run, entry);
@@ -442,11 +411,8 @@ const char *trace_sentence(const struct traced_run *run, uint32_t position)
     if (entry->kind == HOST_STAGED) {
         /* An identity may end in binary data, which the transcript has replaced. */
         const struct bytes identity = {(const uint8_t *)detail->text, strcspn(detail->text, "?")};
-        return remarked(run,
-                        sentence,
-                        entry->record != 0
-                            ? text_format(run->texts, "record %" PRIu32, entry->record)
-                            : message_short_name(run->texts, identity, 1));
+        const char *name = message_short_name(run->texts, identity, 1);
+        return remarked(run, sentence, entry->record != 0 ? record_name(run, entry) : name);
     }
     if (entry->kind == HOST_HALF_FAILED && detail->text[0] != '\0') {
         return text_format(run->texts, "%s: \"%s\"", sentence, detail->text);
@@ -475,15 +441,8 @@ bool trace_is_read(const struct traced_run *run, uint32_t position)
 
 uint32_t trace_release_of(const struct traced_run *run, record_id record)
 {
-    for (uint32_t at = 0;
-         run->world->kind_counts[HOST_ACKNOWLEDGED] > 0 && at < run->world->journal->count;
-         at++) {
-        if (trace_entry(run, at)->kind == HOST_ACKNOWLEDGED &&
-            trace_entry(run, at)->record == record) {
-            return at;
-        }
-    }
-    return NO_POSITION;
+    const bool may_have = record != 0 && run->world->kind_counts[HOST_ACKNOWLEDGED] > 0;
+    return FIRST(run, 0, may_have ? NO_POSITION : 0, .kind = HOST_ACKNOWLEDGED, .record = record);
 }
 
 bool trace_is_call(const struct traced_run *run, uint32_t at, const char *name)
@@ -502,29 +461,17 @@ bool trace_is_release(const struct traced_run *run, uint32_t position)
 /* A link notes its fault just before the request, and a model while it handles it. */
 bool trace_is_injected(const struct traced_run *run, uint32_t position)
 {
-    const struct journal_entry *response = trace_entry(run, position);
-    if (!trace_is_error(run, position)) {
-        return false;
-    }
-    for (uint32_t at = position; at > 0; at--) {
-        const struct journal_entry *entry = trace_entry(run, at - 1);
-        if (entry->kind == HOST_INJECTED && entry->request == response->request) {
-            return true;
-        }
-    }
-    return false;
+    const uint32_t request = trace_is_error(run, position) ? entry_request(run, position) : 0;
+    return request != 0 &&
+           is_found(LAST(run, 0, position, .kind = HOST_INJECTED, .request = request));
 }
 
 /* A slot fails as a whole. Its latest call or error tells which of its subtasks threw. */
 static uint32_t cause_of_failure(const struct traced_run *run, uint32_t failure)
 {
-    const struct journal_entry *failed = trace_entry(run, failure);
-    for (uint32_t at = failure; at > 0; at--) {
-        const struct journal_entry *entry = trace_entry(run, at - 1);
-        if (entry->lane == failed->lane && entry->attempt == failed->attempt &&
-            (entry->kind == HOST_CALL ||
-             (entry->kind == WIRE_ANSWERED && trace_is_error(run, at - 1)))) {
-            return at - 1;
+    FOR_EACH_BACK (at, run, 0, failure, KINDS(HOST_CALL, WIRE_ANSWERED), .by = failure) {
+        if (trace_entry(run, at)->kind == HOST_CALL || trace_is_error(run, at)) {
+            return at;
         }
     }
     return failure;
@@ -600,11 +547,8 @@ static const char *time_text(const struct traced_run *run, nanos time)
 
 static const char *line_with(const struct traced_run *run, uint32_t position, const char *sentence)
 {
-    return text_format(run->texts,
-                       "%s  %s: %s",
-                       time_text(run, trace_entry(run, position)->time),
-                       trace_actor(run, position),
-                       sentence);
+    const char *time = time_text(run, trace_entry(run, position)->time);
+    return text_format(run->texts, "%s  %s: %s", time, trace_actor(run, position), sentence);
 }
 
 const char *trace_line(const struct traced_run *run, uint32_t position)
@@ -614,28 +558,22 @@ const char *trace_line(const struct traced_run *run, uint32_t position)
 
 const char *trace_attachment(const struct traced_run *run, uint32_t position, uint32_t lines_max)
 {
-    const struct bytes data = transcript_at(run->transcript_or_null, position)->data;
-    const bool is_failure = position == run->world->journal->count ||
-                            trace_entry(run, position)->kind == HOST_HALF_FAILED;
+    struct bytes data = transcript_at(run->transcript_or_null, position)->data;
+    const bool is_failure =
+        IS_ONE_OF(entry_at(run, position)->kind, JOURNAL_NONE, HOST_HALF_FAILED);
     const char **lines = text_memory(run->texts, data.size + 1, sizeof *lines);
     uint32_t count = 0;
     uint32_t frames = 0;
-    for (size_t start = 0, end = 0; is_failure && start < data.size; start = end + 1) {
-        const uint8_t *newline = memchr(data.data + start, '\n', data.size - start);
-        end = newline == NULL ? data.size : (size_t)(newline - data.data);
-        size_t tabs = 0;
-        while (start + tabs < end && data.data[start + tabs] == '\t') {
+    while (is_failure && data.size > 0) {
+        struct bytes line = words_split(&data, '\n');
+        int tabs = 0;
+        while (words_skip(&line, "\t")) {
             tabs++;
         }
-        const struct bytes line = {data.data + start + tabs, end - start - tabs};
         frames = tabs > 0 && lines_max != UINT32_MAX ? frames + 1 : 0;
         if (frames <= FRAMES_MAX + 1) {
-            lines[count++] =
-                text_format(run->texts,
-                            "%*s%s",
-                            (int)(4 * tabs),
-                            "",
-                            frames > FRAMES_MAX ? "..." : transcript_long_line(run->texts, line));
+            const char *text = frames > FRAMES_MAX ? "..." : transcript_long_line(run->texts, line);
+            lines[count++] = text_format(run->texts, "%*s%s", 4 * tabs, "", text);
         }
     }
     /* The top of the stack comes first and the log last, so the middle is left out. */
@@ -724,13 +662,9 @@ void trace_print(const struct traced_run *run, const bool *selected_or_null, FIL
                own_effect(&line, trace_entry(run, at))[0] == '\0') {
             last++;
         }
-        (void)fprintf(file,
-                      "#%" PRIu32 " %s%s\n",
-                      at,
-                      last > at ? range_line(&line, at, last) : trace_line(&line, at),
-                      trace_is_error(run, at) && trace_entry(run, at)->code == PORT_OK
-                          ? " [with an error]"
-                          : "");
+        const char *text = last > at ? range_line(&line, at, last) : trace_line(&line, at);
+        const bool hides_error = trace_is_error(run, at) && trace_entry(run, at)->code == PORT_OK;
+        (void)fprintf(file, "#%" PRIu32 " %s%s\n", at, text, hides_error ? " [with an error]" : "");
         for (const char *more = trace_attachment(&line, at, UINT32_MAX); *more != '\0';) {
             const size_t size = strcspn(more, "\n") + 1;
             (void)fprintf(file, "    %.*s", (int)size, more);

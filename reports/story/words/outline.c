@@ -4,6 +4,8 @@
 #include "reports/story/journal/actions.h"
 #include "reports/story/journal/asides.h"
 #include "reports/story/journal/message_text.h"
+#include "reports/story/journal/phrase.h"
+#include "reports/story/journal/search.h"
 #include "reports/story/journal/stack_trace.h"
 #include "reports/story/words/story.h"
 #include "scenarios/read/services/catalogue.h"
@@ -129,6 +131,32 @@ rank_steps(const struct traced_run *run, struct candidate *steps, uint32_t count
     }
 }
 
+struct selection {
+    struct candidate *steps;
+    uint32_t count;
+    uint32_t decisive; /* an index */
+    uint32_t end;      /* a position */
+};
+
+static struct selection choose_steps(const struct traced_run *run,
+                                     const struct finding *finding,
+                                     const struct diagnosis *diagnosis)
+{
+    const uint32_t last = diagnosis->step == STEP_FAILURE || diagnosis->position > finding->position
+                              ? diagnosis->position
+                              : finding->position;
+    const uint32_t end = last < run->world->journal->count ? last + 1 : run->world->journal->count;
+    struct selection chosen = {text_memory(run->texts, end + 1, sizeof *chosen.steps), .end = end};
+    for (uint32_t at = 0; at < end; at++) {
+        if (at == diagnosis->position || is_step(run, &diagnosis->chain, at, end)) {
+            chosen.decisive = at <= diagnosis->position ? chosen.count : chosen.decisive;
+            chosen.steps[chosen.count++] = (struct candidate){at, weight_of(run, diagnosis, at), 0};
+        }
+    }
+    rank_steps(run, chosen.steps, chosen.count, chosen.decisive);
+    return chosen;
+}
+
 /* --- their words ------------------------------------------------------------------------------- */
 
 /* The method whose exception a failure is, or NULL. */
@@ -144,13 +172,13 @@ static const struct aside *find_thrower(const struct traced_run *run, uint32_t f
     return last != NULL && (earlier == NO_POSITION || earlier < last->position) ? last : NULL;
 }
 
-const char *outline_failure(const struct traced_run *run, uint32_t position)
+const char *outline_sentence(const struct traced_run *run, uint32_t position)
 {
-    const bool has_trace = transcript_at(run->transcript_or_null, position)->data.size > 0;
+    const bool has_trace = trace_entry(run, position)->kind == HOST_HALF_FAILED &&
+                           transcript_at(run->transcript_or_null, position)->data.size > 0;
     const struct aside *thrower = has_trace ? find_thrower(run, position) : NULL;
-    return thrower == NULL
-               ? trace_sentence(run, position)
-               : text_format(run->texts, "%s throws", transcript_line(run->texts, thrower->text));
+    return thrower == NULL ? trace_sentence(run, position)
+                           : phrase(run, "%s throws", transcript_line(run->texts, thrower->text));
 }
 
 /* Drop the last words of a request, until it fits. Its first word, its offset and its rows stay. */
@@ -188,20 +216,15 @@ fit_fields(const struct traced_run *run, const struct printed_message *request, 
 static const char *
 request_line(const struct traced_run *run, uint32_t position, const struct trace_call_parts *call)
 {
-    const uint32_t issued =
-        trace_find(run, WIRE_ISSUED, trace_entry(run, position)->request, position + 1);
+    const uint32_t issued = entry_sent_at(run, position);
     const struct failure *failure =
         trace_is_error(run, position) ? triggers_failure_or_null(run, position) : NULL;
-    const char *mark = failure != NULL ? text_format(run->texts, " [injected: %s]", failure->name)
+    const char *mark = failure != NULL ? phrase(run, " [injected: %s]", failure->name)
                        : trace_is_injected(run, position) ? " [injected]"
                                                           : "";
-    return text_format(run->texts,
-                       "%s%s: %s%s",
-                       trace_actor(run, position),
-                       issued != NO_POSITION && duty_at(run, issued) == DUTY_CLOSE ? ", closing"
-                                                                                   : "",
-                       trace_request_sentence(run, position, trace_call_join(run, call)),
-                       mark);
+    const char *duty = is_found(issued) && duty_at(run, issued) == DUTY_CLOSE ? ", closing" : "";
+    const char *sentence = trace_request_sentence(run, position, trace_call_join(run, call));
+    return phrase(run, "%s%s: %s%s", trace_actor(run, position), duty, sentence, mark);
 }
 
 static const char *request_text(const struct traced_run *run,
@@ -222,8 +245,7 @@ static const char *request_text(const struct traced_run *run,
     const size_t size = strlen(request_line(run, position, &call));
     if (size > columns) {
         const size_t others = size - strlen(call.fields);
-        const uint32_t issued =
-            trace_find(run, WIRE_ISSUED, trace_entry(run, position)->request, position + 1);
+        const uint32_t issued = entry_sent_at(run, position);
         call.fields =
             fit_fields(run, trace_message(run, issued), others < columns ? columns - others : 0);
     }
@@ -239,15 +261,14 @@ static const char *step_text(const struct traced_run *run,
     if (entry->kind == WIRE_ISSUED || entry->kind == WIRE_ANSWERED) {
         return request_text(run, diagnosis, step);
     }
-    const char *sentence = entry->kind == HOST_HALF_FAILED ? outline_failure(run, position)
-                                                           : trace_sentence(run, position);
+    const char *sentence = outline_sentence(run, position);
     if (position == diagnosis->failure && diagnosis->repeats > 0) {
-        sentence = text_format(run->texts, "%s, and again after each restart", sentence);
+        sentence = phrase(run, "%s, and again after each restart", sentence);
     }
     const enum lane_kind kind = lane_kind_of(entry->lane);
-    return kind == LANE_COORDINATOR || kind == LANE_SERVICE || kind == LANE_RUN
+    return IS_ONE_OF(kind, LANE_COORDINATOR, LANE_SERVICE, LANE_RUN)
                ? sentence
-               : text_format(run->texts, "%s: %s", trace_actor(run, position), sentence);
+               : phrase(run, "%s: %s", trace_actor(run, position), sentence);
 }
 
 static void keep(char target[OUTLINE_TEXT_SIZE], const char *text)
@@ -271,8 +292,7 @@ static void add_action(const struct traced_run *run,
     outline->steps_in_chain++;
     *step = (struct outline_step){action->time, rank, ""};
     keep(step->text,
-         text_format(
-             run->texts, "%s: %s", actions_actor(run, action), actions_sentence(run, action)));
+         phrase(run, "%s: %s", actions_actor(run, action), actions_sentence(run, action)));
 }
 
 /* What the program did around the deciding step, which is the step `at`. Even the shortest report has room for
@@ -304,38 +324,48 @@ static void make_steps(const struct traced_run *run,
                        const struct diagnosis *diagnosis,
                        struct outline *outline)
 {
-    const uint32_t last = diagnosis->step == STEP_FAILURE || diagnosis->position > finding->position
-                              ? diagnosis->position
-                              : finding->position;
-    const uint32_t end = last < run->world->journal->count ? last + 1 : run->world->journal->count;
-    struct candidate *steps = text_memory(run->texts, (size_t)end + 1, sizeof *steps);
-    uint32_t count = 0;
-    uint32_t decisive = 0;
-    for (uint32_t at = 0; at < end; at++) {
-        if (at == diagnosis->position || is_step(run, &diagnosis->chain, at, end)) {
-            decisive = at <= diagnosis->position ? count : decisive;
-            steps[count++] = (struct candidate){at, weight_of(run, diagnosis, at), 0};
-        }
-    }
-    rank_steps(run, steps, count, decisive);
-    outline->steps_in_chain = count;
-    struct action_range around = {0, diagnosis->position, end, diagnosis->record, OUTLINE_ACTIONS};
+    const struct selection chosen = choose_steps(run, finding, diagnosis);
+    outline->steps_in_chain = chosen.count;
+    struct action_range around = {
+        0, diagnosis->position, chosen.end, diagnosis->record, OUTLINE_ACTIONS};
     uint32_t earlier = 0;
-    for (uint32_t i = 0; i < count; i++) {
-        if (steps[i].rank > 0) {
-            earlier += i < decisive;
-            around.after = i < decisive ? steps[i].position : around.after;
-            around.before =
-                i > decisive && around.before == end ? steps[i].position : around.before;
+    for (uint32_t i = 0; i < chosen.count; i++) {
+        if (chosen.steps[i].rank > 0) {
+            earlier += i < chosen.decisive;
+            around.after = i < chosen.decisive ? chosen.steps[i].position : around.after;
+            around.before = i > chosen.decisive && around.before == chosen.end
+                                ? chosen.steps[i].position
+                                : around.before;
             struct outline_step *step = &outline->steps[outline->step_count++];
-            step->time = trace_entry(run, steps[i].position)->time;
-            step->rank = steps[i].rank - 1;
-            keep(step->text, step_text(run, diagnosis, &steps[i]));
+            step->time = trace_entry(run, chosen.steps[i].position)->time;
+            step->rank = chosen.steps[i].rank - 1;
+            keep(step->text, step_text(run, diagnosis, &chosen.steps[i]));
         }
     }
-    if (run->transcript_or_null != NULL && diagnosis->position < end) {
+    if (run->transcript_or_null != NULL && diagnosis->position < chosen.end) {
         add_actions(run, around, earlier, outline);
     }
+}
+
+const char *outline_chain(const struct traced_run *run,
+                          const struct finding *finding,
+                          const struct diagnosis *diagnosis)
+{
+    const struct selection chosen = choose_steps(run, finding, diagnosis);
+    const char *text = "";
+    uint32_t left_out = chosen.count;
+    for (const struct candidate *step = chosen.steps; step < chosen.steps + chosen.count; step++) {
+        if (step->rank > 0) {
+            const char *mark = trace_is_injected(run, step->position) ? " [injected]" : "";
+            text = phrase(run, "%s%s%s\n", text, trace_line(run, step->position), mark);
+            left_out--;
+        }
+    }
+    const char *option =
+        diagnosis->record == 0 ? "--trace" : phrase(run, "--only \"record %u\"", diagnosis->record);
+    return left_out == 0
+               ? text
+               : phrase(run, "%s(%u steps are left out: replay with %s)\n", text, left_out, option);
 }
 
 /* --- the rest ---------------------------------------------------------------------------------- */
@@ -352,7 +382,7 @@ const char *outline_message(const struct traced_run *run, const struct diagnosis
         const bool is_shown =
             (part->role == MESSAGE_STEP && part->position == diagnosis->position) ||
             (part->role == MESSAGE_CALL && part->position == diagnosis->request);
-        message = is_shown ? message : text_format(run->texts, "%s%s", message, part->text);
+        message = is_shown ? message : phrase(run, "%s%s", message, part->text);
     }
     return message;
 }
@@ -365,16 +395,14 @@ static const char *timing_of(const struct traced_run *run)
     for (uint32_t i = 0; i < tape->count && tape->count <= SHORT_TAPE; i++) {
         const struct choice_site *site =
             choice_site_by_key(catalogue_registry(), tape->entries[i].key);
-        const enum fault_kind kind = site->outcomes[tape->entries[i].value].kind;
-        const char *words = kind == FAULT_READING || kind == FAULT_SERVICE
-                                ? text_format(run->texts,
-                                              "%s = %s",
-                                              site->name,
-                                              site->outcomes[tape->entries[i].value].name)
+        const struct choice_outcome *outcome = &site->outcomes[tape->entries[i].value];
+        const enum fault_kind kind = outcome->kind;
+        const char *words = IS_ONE_OF(kind, FAULT_READING, FAULT_SERVICE)
+                                ? phrase(run, "%s = %s", site->name, outcome->name)
                                 : catalogue_outcome_words(site, tape->entries[i].value);
         if ((!fault_kind_is_fault(kind) || kind == FAULT_NOTICE_LATE) &&
             strstr(all, words) == NULL) {
-            all = text_format(run->texts, "%s%s%s", all, all[0] == '\0' ? "" : "; ", words);
+            all = phrase(run, "%s%s%s", all, all[0] == '\0' ? "" : "; ", words);
         }
     }
     return all;
@@ -394,10 +422,8 @@ static const char *stack_of(const struct traced_run *run, const struct diagnosis
     for (struct bytes rest = bytes_of_text(stack_trace_shorten(
              run->texts, transcript_at(run->transcript_or_null, position)->data));
          rest.size > 0;) {
-        lines = text_format(run->texts,
-                            "%s%s\n",
-                            lines,
-                            transcript_long_line(run->texts, words_split(&rest, '\n')));
+        lines = phrase(
+            run, "%s%s\n", lines, transcript_long_line(run->texts, words_split(&rest, '\n')));
     }
     return lines;
 }

@@ -35,10 +35,15 @@ void outline_make(const struct traced_run *run,
 
 const struct report_outline *outline_record(struct text_pool *texts, const struct outline *outline);
 
+/* The steps of the journal as lines of the trace, each ended by a newline. A last line counts the others. */
+const char *outline_chain(const struct traced_run *run,
+                          const struct finding *finding,
+                          const struct diagnosis *diagnosis);
+
 /* The message without the steps that it quotes. */
 const char *outline_message(const struct traced_run *run, const struct diagnosis *diagnosis);
 
-/* A failure of an operator, without the text of its exception. */
-const char *outline_failure(const struct traced_run *run, uint32_t position);
+/* The sentence of the trace, but that of a failure lacks the text of its exception. */
+const char *outline_sentence(const struct traced_run *run, uint32_t position);
 
 #endif

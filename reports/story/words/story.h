@@ -13,12 +13,6 @@ const char *story_text(const struct traced_run *run,
                        const struct diagnosis *diagnosis,
                        uint32_t *decisive);
 
-/* The main steps of the chain in the same form, at most REPORT_CHAIN_LINES. The decisive step is
- * always among them, and of a restart loop only the first round. */
-const char *story_chain_text(const struct traced_run *run,
-                             const struct finding *finding,
-                             const struct diagnosis *diagnosis);
-
 /* The key and values of the record, or "". */
 const char *story_row_text(const struct traced_run *run, const struct diagnosis *diagnosis);
 
@@ -34,6 +28,9 @@ const char *story_exception_text(const struct traced_run *run, const struct diag
 
 /* Where the threads of a hosted sink are blocked in a job that is stuck, in the same form, or "". */
 const char *story_stack_text(const struct traced_run *run);
+
+/* Whether an entry is about the job as a whole, so that each story has it. */
+bool story_is_of_job(const struct journal_entry *entry);
 
 /* Whether entries of a kind say nothing that those beside them do not. */
 bool story_is_routine(uint8_t kind);

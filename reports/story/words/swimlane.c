@@ -2,12 +2,14 @@
 
 #include "reports/story/facts/history.h"
 #include "reports/story/journal/actions.h"
+#include "reports/story/journal/phrase.h"
+#include "reports/story/journal/search.h"
+#include "reports/story/words/story.h"
 #include "reports/story/words/swimlane_words.h"
 #include "scenarios/read/services/catalogue.h"
 #include "sim/core/engine/descriptor.h"
 #include "sim/core/ledger/oracle_ledger.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 /* Of a longer story the middle is left out. */
@@ -29,7 +31,6 @@ struct shown {
 };
 
 struct maker {
-    struct text_pool *texts;
     const struct traced_run *run;
     const struct journal *journal;
     const struct swimlane_options *options;
@@ -37,7 +38,7 @@ struct maker {
     uint32_t end;       /* lines */
     struct chain chain; /* of the subject */
     bool *writes;       /* by request: it has an effect that is the subject's */
-    bool *is_followed;  /* by request */
+    bool *is_followed;  /* by request; never that of 0 */
     bool *is_sender;    /* by position: the call behind one of the first requests */
     bool is_focused;    /* the run has so many faults that only those of the chain are shown */
 
@@ -62,7 +63,7 @@ static bool is_of_subject(const struct maker *maker, uint32_t position)
     const struct culprit *culprit = maker->options->culprit;
     return maker->chain.has[position] ||
            (culprit->subject_kind == SUBJECT_IDENTITY &&
-            journal_at(maker->journal, position)->identity == culprit->subject);
+            trace_entry(maker->run, position)->identity == culprit->subject);
 }
 
 static void find_chain(struct maker *maker)
@@ -77,10 +78,7 @@ static void find_chain(struct maker *maker)
         chain_add_calls(run, &maker->chain);
         history_add_release(run, &maker->chain);
     }
-    for (uint32_t i = 0; i < maker->journal->count; i++) {
-        const uint32_t request = journal_at(maker->journal, i)->request;
-        maker->request_count = request >= maker->request_count ? request + 1 : maker->request_count;
-    }
+    maker->request_count = search_request_limit(run);
 }
 
 /* The requests of the story: those for its subject, those that a choice was made for, and where it has
@@ -91,15 +89,17 @@ static void follow_requests(struct maker *maker)
     const bool is_about_record = maker->options->culprit->subject_kind == SUBJECT_RECORD ||
                                  maker->options->culprit->subject_kind == SUBJECT_IDENTITY;
     maker->is_focused |= maker->options->chain_or_null != NULL && recorded.count > CHOICES_SHOWN;
-    maker->is_followed = text_memory(maker->texts, (size_t)maker->request_count + 1, sizeof(bool));
-    maker->writes = text_memory(maker->texts, (size_t)maker->request_count + 1, sizeof(bool));
+    maker->is_followed =
+        text_memory(maker->run->texts, (size_t)maker->request_count + 1, sizeof(bool));
+    maker->writes = text_memory(maker->run->texts, (size_t)maker->request_count + 1, sizeof(bool));
     const struct traced_run *run = maker->run;
-    maker->is_sender = text_memory(maker->texts, (size_t)maker->journal->count + 1, sizeof(bool));
+    maker->is_sender =
+        text_memory(maker->run->texts, (size_t)maker->journal->count + 1, sizeof(bool));
     const bool is_of_worker = maker->options->chain_or_null != NULL &&
                               engine_descriptor_of_run(run->world)->fetches_input;
     uint32_t early = is_about_record || is_of_worker || maker->is_focused ? 0 : REQUESTS_SHOWN;
     for (uint32_t i = 0; i < maker->journal->count; i++) {
-        const struct journal_entry *entry = journal_at(maker->journal, i);
+        const struct journal_entry *entry = trace_entry(maker->run, i);
         const bool is_named = is_of_subject(maker, i) && entry->request != 0;
         const bool is_early = early > 0 && entry->kind == WIRE_ISSUED && !trace_is_read(run, i);
         early -= is_early ? 1 : 0;
@@ -115,7 +115,7 @@ static void follow_requests(struct maker *maker)
     for (uint32_t i = 0; i < recorded.count && !maker->is_focused; i++) {
         const struct tape_entry *choice = &recorded.entries[i];
         if (choice->span_kind == SPAN_REQUEST && choice->span < maker->request_count) {
-            maker->is_followed[choice->span] = true;
+            maker->is_followed[choice->span] = choice->span != 0;
         }
     }
 }
@@ -125,35 +125,11 @@ static void follow_requests(struct maker *maker)
 /* Lines of the job as a whole; those of an injected crash tell that the job stops. */
 static bool tells_of_job(const struct journal_entry *entry)
 {
-    switch (entry->kind) {
-    case HOST_JOB_STOPPED:
-    case HOST_REGION_STOPPED:
+    if (IS_ONE_OF(entry->kind, HOST_JOB_STOPPED, HOST_REGION_STOPPED)) {
         return entry->code != STOP_CAUSE_CRASH;
-    case HOST_JOB_STARTED:
-    case HOST_REGION_STARTED:
-    case HOST_JOB_FAILED:
-    case HOST_JOB_FINISHED:
-    case HOST_INJECTED:
-    case HOST_CONTRACT:
-    case HOST_CHECKPOINT_TRIGGERED:
-    case HOST_CHECKPOINT_COMPLETED:
-    case HOST_CHECKPOINT_ABORTED:
-    case HOST_NOTICE_LOST:
-    case HOST_HALF_FAILED:
-    case HOST_ZOMBIE:
-    case HOST_ZOMBIE_ENDED:
-    case WORLD_CHANGED:
-        return true;
-    default:
-        return false;
     }
-}
-
-/* Lines about the subject that say nothing which the rows beside them do not. */
-static bool is_noise(uint8_t kind)
-{
-    return kind == HOST_ACCEPTED || kind == HOST_BARRIER_DONE || kind == HOST_RECEIVED ||
-           kind == HOST_COMMIT_REQUEST;
+    return story_is_of_job(entry) ||
+           IS_ONE_OF(entry->kind, HOST_CONTRACT, HOST_CHECKPOINT_TRIGGERED, HOST_HALF_FAILED);
 }
 
 /* What a request that has the subject's effect does for other records: a load fills a table. */
@@ -177,7 +153,7 @@ static bool is_chosen(const struct maker *maker, uint32_t position)
 
 static bool is_shown(const struct maker *maker, uint32_t position)
 {
-    const struct journal_entry *entry = journal_at(maker->journal, position);
+    const struct journal_entry *entry = trace_entry(maker->run, position);
     if (maker->options->words_or_null != NULL) {
         return maker->options->words_or_null[position] != NULL;
     }
@@ -192,13 +168,13 @@ static bool is_shown(const struct maker *maker, uint32_t position)
         !(maker->is_focused && maker->chain.has[position])) {
         return false;
     }
-    const bool is_followed = entry->request != 0 && maker->is_followed[entry->request];
-    return (is_followed || is_of_subject(maker, position)) && !is_noise(entry->kind);
+    return (maker->is_followed[entry->request] || is_of_subject(maker, position)) &&
+           !story_is_routine(entry->kind);
 }
 
 static const struct journal_entry *entry_of(const struct maker *maker, uint32_t at)
 {
-    return journal_at(maker->journal, maker->shown[at].position);
+    return trace_entry(maker->run, maker->shown[at].position);
 }
 
 /* A checkpoint that begins and completes with nothing between is one row, and so are several of them
@@ -209,7 +185,7 @@ static bool joins_checkpoints(struct maker *maker, const struct journal_entry *e
         return false;
     }
     struct shown *last = &maker->shown[maker->shown_count - 1];
-    const struct journal_entry *before = journal_at(maker->journal, last->position);
+    const struct journal_entry *before = trace_entry(maker->run, last->position);
     if (before->kind != HOST_CHECKPOINT_TRIGGERED || before->checkpoint != entry->checkpoint ||
         last->position == maker->options->decisive) {
         return false;
@@ -250,12 +226,12 @@ static void shorten(struct maker *maker)
 /* Where a line with a choice or the decision stands, the row must be its own. */
 static void select_rows(struct maker *maker)
 {
-    maker->shown = text_memory(maker->texts, (size_t)maker->end + 1, sizeof *maker->shown);
+    maker->shown = text_memory(maker->run->texts, (size_t)maker->end + 1, sizeof *maker->shown);
     for (uint32_t i = 0; i < maker->end; i++) {
         if (!is_shown(maker, i)) {
             continue;
         }
-        if (joins_checkpoints(maker, journal_at(maker->journal, i))) {
+        if (joins_checkpoints(maker, trace_entry(maker->run, i))) {
             maker->shown[maker->shown_count - 1].position = i;
         } else {
             maker->shown[maker->shown_count++] = (struct shown){.position = i};
@@ -275,7 +251,8 @@ static void add_actions(struct maker *maker)
                                                                  last + 1,
                                                                  maker->chain.record,
                                                                  ACTIONS_SHOWN});
-    struct shown *all = text_memory(maker->texts, maker->shown_count + ACTIONS_SHOWN, sizeof *all);
+    struct shown *all =
+        text_memory(maker->run->texts, maker->shown_count + ACTIONS_SHOWN, sizeof *all);
     uint32_t count = 0;
     for (uint32_t row = 0, i = 0; row < maker->shown_count; row++) {
         all[count++] = maker->shown[row];
@@ -298,8 +275,8 @@ static uint32_t line_for_column(const struct maker *maker, const struct shown *s
     const struct action *action = shown->action_or_null;
     uint32_t at = shown->position;
     while (action != NULL && at > 0 &&
-           !(action->lane == 0 ? ledger_is_sink_lane(journal_at(maker->journal, at)->lane)
-                               : action->lane == journal_at(maker->journal, at)->lane)) {
+           !(action->lane == 0 ? ledger_is_sink_lane(trace_entry(maker->run, at)->lane)
+                               : action->lane == trace_entry(maker->run, at)->lane)) {
         at--;
     }
     return at;
@@ -309,17 +286,10 @@ static uint32_t line_for_column(const struct maker *maker, const struct shown *s
 
 static enum report_learnt learnt_of(const struct journal_entry *entry)
 {
-    if (entry->kind != WIRE_ANSWERED) {
-        return REPORT_LEARNT_NOTHING;
-    }
-    switch (entry->a) {
-    case PORT_OUTCOME_OK:
-        return REPORT_LEARNT_OK;
-    case PORT_OUTCOME_ERROR:
-        return REPORT_LEARNT_ERROR;
-    default:
-        return REPORT_LEARNT_UNKNOWN;
-    }
+    return entry->kind != WIRE_ANSWERED     ? REPORT_LEARNT_NOTHING
+           : entry->a == PORT_OUTCOME_OK    ? REPORT_LEARNT_OK
+           : entry->a == PORT_OUTCOME_ERROR ? REPORT_LEARNT_ERROR
+                                            : REPORT_LEARNT_UNKNOWN;
 }
 
 static void note_request(struct maker *maker, const struct journal_entry *entry, uint32_t row)
@@ -331,8 +301,7 @@ static void note_request(struct maker *maker, const struct journal_entry *entry,
         request->sent = row;
     } else if (is_world(entry->kind) && request->effect == REPORT_NO_ROW) {
         request->effect = row;
-    } else if (entry->kind == WIRE_ANSWERED || entry->kind == WIRE_DROPPED ||
-               entry->kind == WIRE_EXPIRED) {
+    } else if (IS_ONE_OF(entry->kind, WIRE_ANSWERED, WIRE_DROPPED, WIRE_EXPIRED)) {
         request->heard = request->heard == REPORT_NO_ROW ? row : request->heard;
         request->learnt = learnt_of(entry);
         request->is_lost = request->learnt == REPORT_LEARNT_UNKNOWN;
@@ -344,13 +313,9 @@ static void note_request(struct maker *maker, const struct journal_entry *entry,
 static void gather_requests(struct maker *maker)
 {
     struct report_request *list = maker->requests;
-    size_t issued = 0;
     size_t count = 0;
-    for (uint32_t i = 0; i < maker->end; i++) {
-        issued += journal_at(maker->journal, i)->kind == WIRE_ISSUED ? 1 : 0;
-    }
     for (uint32_t i = 0; i < maker->journal->count; i++) {
-        const struct journal_entry *entry = journal_at(maker->journal, i);
+        const struct journal_entry *entry = trace_entry(maker->run, i);
         if (is_world(entry->kind) && entry->request != 0) {
             list[entry->request].is_lost = false;
         }
@@ -362,7 +327,8 @@ static void gather_requests(struct maker *maker)
     }
     maker->timeline->requests = list;
     maker->timeline->request_count = count;
-    maker->timeline->requests_left_out = issued - count;
+    maker->timeline->requests_left_out =
+        COUNT(maker->run, 0, maker->end, .kind = WIRE_ISSUED) - count;
 }
 
 /* --- lives --------------------------------------------------------------------------------------- */
@@ -403,33 +369,17 @@ static void begin_life(struct maker *maker, uint32_t column, uint32_t row, bool 
 /* The lanes of subtasks live while the job runs. row: the next one. */
 static void note_life(struct maker *maker, uint32_t position, uint32_t row)
 {
-    const struct journal_entry *entry = journal_at(maker->journal, position);
+    const uint8_t kind = trace_entry(maker->run, position)->kind;
     const uint32_t last = row > 0 ? row - 1 : 0;
-    const struct swimlane_columns *columns = &maker->columns;
-    switch (entry->kind) {
-    case HOST_OPENED:
-    case HOST_RECORD:
-        begin_life(maker, swimlane_column(columns, position), last, false);
-        return;
-    case HOST_CRASHED:
-        end_life(maker, swimlane_column(columns, position), last, true);
-        return;
-    case HOST_ZOMBIE:
-        end_life(maker, swimlane_column(columns, position), last, false);
-        begin_life(maker, swimlane_column(columns, position), last, true);
-        return;
-    case HOST_ZOMBIE_ENDED:
-        end_life(maker, swimlane_column(columns, position), last, false);
-        return;
-    case HOST_JOB_STOPPED:
-    case HOST_JOB_FAILED:
-    case HOST_JOB_FINISHED:
-        for (uint32_t i = 0; i < columns->count; i++) {
-            end_life(maker, i, last, false);
-        }
-        return;
-    default:
-        return;
+    if (IS_ONE_OF(kind, HOST_CRASHED, HOST_ZOMBIE, HOST_ZOMBIE_ENDED)) {
+        end_life(maker, swimlane_column(&maker->columns, position), last, kind == HOST_CRASHED);
+    }
+    if (IS_ONE_OF(kind, HOST_OPENED, HOST_RECORD, HOST_ZOMBIE)) {
+        begin_life(maker, swimlane_column(&maker->columns, position), last, kind == HOST_ZOMBIE);
+    }
+    const bool ends_all = IS_ONE_OF(kind, HOST_JOB_STOPPED, HOST_JOB_FAILED, HOST_JOB_FINISHED);
+    for (uint32_t i = 0; ends_all && i < maker->columns.count; i++) {
+        end_life(maker, i, last, false);
     }
 }
 
@@ -437,35 +387,26 @@ static void note_life(struct maker *maker, uint32_t position, uint32_t row)
 
 static enum report_row_kind row_kind(uint8_t kind)
 {
-    switch (kind) {
-    case HOST_RECORD:
-        return REPORT_ROW_READ;
-    case WIRE_ISSUED:
-        return REPORT_ROW_SENT;
-    case WORLD_REFUSED:
-        return REPORT_ROW_REFUSED;
-    case WIRE_ANSWERED:
-    case WIRE_DROPPED:
-    case WIRE_EXPIRED:
-        return REPORT_ROW_LEARNT;
-    case HOST_CHECKPOINT_TRIGGERED:
-    case HOST_CHECKPOINT_COMPLETED:
-    case HOST_CHECKPOINT_ABORTED:
-        return REPORT_ROW_CHECKPOINT;
-    case HOST_INJECTED:
-    case HOST_NOTICE_LOST:
-        return REPORT_ROW_FAULT;
-    case HOST_JOB_STOPPED:
-    case HOST_REGION_STOPPED:
-    case HOST_JOB_FAILED:
-    case HOST_HALF_FAILED:
-        return REPORT_ROW_DEATH;
-    case HOST_JOB_STARTED:
-    case HOST_REGION_STARTED:
-        return REPORT_ROW_START;
-    default:
-        return is_world(kind) ? REPORT_ROW_EFFECT : REPORT_ROW_EVENT;
-    }
+    static const enum report_row_kind kinds[JOURNAL_KIND_COUNT] = {
+        [HOST_RECORD] = REPORT_ROW_READ,
+        [WIRE_ISSUED] = REPORT_ROW_SENT,
+        [WORLD_REFUSED] = REPORT_ROW_REFUSED,
+        [WIRE_ANSWERED] = REPORT_ROW_LEARNT,
+        [WIRE_DROPPED] = REPORT_ROW_LEARNT,
+        [WIRE_EXPIRED] = REPORT_ROW_LEARNT,
+        [HOST_CHECKPOINT_TRIGGERED] = REPORT_ROW_CHECKPOINT,
+        [HOST_CHECKPOINT_COMPLETED] = REPORT_ROW_CHECKPOINT,
+        [HOST_CHECKPOINT_ABORTED] = REPORT_ROW_CHECKPOINT,
+        [HOST_INJECTED] = REPORT_ROW_FAULT,
+        [HOST_NOTICE_LOST] = REPORT_ROW_FAULT,
+        [HOST_JOB_STOPPED] = REPORT_ROW_DEATH,
+        [HOST_REGION_STOPPED] = REPORT_ROW_DEATH,
+        [HOST_JOB_FAILED] = REPORT_ROW_DEATH,
+        [HOST_HALF_FAILED] = REPORT_ROW_DEATH,
+        [HOST_JOB_STARTED] = REPORT_ROW_START,
+        [HOST_REGION_STARTED] = REPORT_ROW_START,
+    };
+    return kinds[kind] == REPORT_ROW_EVENT && is_world(kind) ? REPORT_ROW_EFFECT : kinds[kind];
 }
 
 static void make_row(struct maker *maker, uint32_t at)
@@ -477,28 +418,26 @@ static void make_row(struct maker *maker, uint32_t at)
         .time_ns = entry->time,
         .kind = row_kind(entry->kind),
         .lane = swimlane_column(&maker->columns, shown->position),
-        .is_subject = is_of_subject(maker, shown->position) ||
-                      (entry->request != 0 && maker->is_followed[entry->request]),
+        .is_subject = is_of_subject(maker, shown->position) || maker->is_followed[entry->request],
         .is_decisive = shown->position == maker->options->decisive,
     };
     if (shown->left_out > 0) {
         row->kind = REPORT_ROW_LEFT_OUT;
         row->is_subject = false;
-        row->words =
-            text_format(maker->texts, "%" PRIu32 " rows more, not shown here", shown->left_out);
+        row->words = phrase(maker->run, "%u rows more, not shown here", shown->left_out);
     } else if (shown->checkpoint_from != 0 && shown->checkpoint_from != entry->checkpoint) {
-        row->words = text_format(maker->texts,
-                                 "checkpoints %" PRIu32 " %s %" PRIu32 " complete",
-                                 shown->checkpoint_from,
-                                 entry->checkpoint == shown->checkpoint_from + 1 ? "and" : "to",
-                                 entry->checkpoint);
+        row->words = phrase(maker->run,
+                            "checkpoints %u %s %u complete",
+                            shown->checkpoint_from,
+                            entry->checkpoint == shown->checkpoint_from + 1 ? "and" : "to",
+                            entry->checkpoint);
     } else if (maker->options->words_or_null != NULL) {
         row->words = maker->options->words_or_null[shown->position];
     } else {
         row->words = swimlane_words(maker->run, shown->position);
     }
     if (row->is_decisive) {
-        row->words = text_format(maker->texts, "%s (decisive)", row->words);
+        row->words = phrase(maker->run, "%s (decisive)", row->words);
     }
 }
 
@@ -522,13 +461,12 @@ static void walk(struct maker *maker)
 {
     uint32_t row = 0;
     for (uint32_t i = 0; i < maker->end; i++) {
-        const struct journal_entry *entry = journal_at(maker->journal, i);
+        const struct journal_entry *entry = trace_entry(maker->run, i);
         const bool has_row = row < maker->shown_count && maker->shown[row].position == i &&
                              maker->shown[row].action_or_null == NULL;
         if (has_row) {
             make_row(maker, row);
-            if (entry->request != 0 && maker->is_followed[entry->request] &&
-                maker->shown[row].left_out == 0) {
+            if (maker->is_followed[entry->request] && maker->shown[row].left_out == 0) {
                 note_request(maker, entry, row);
             }
             row++;
@@ -549,13 +487,8 @@ static void walk(struct maker *maker)
 static void make_ending(struct maker *maker)
 {
     const uint32_t at = maker->shown_count;
-    const nanos time = maker->end > 0 ? journal_at(maker->journal, maker->end - 1)->time : 0;
-    maker->rows[at] = (struct report_row){
-        .time_ns = time,
-        .kind = REPORT_ROW_END,
-        .lane = 0,
-        .words = maker->options->ending,
-    };
+    const nanos time = entry_at(maker->run, maker->end - 1)->time;
+    maker->rows[at] = (struct report_row){time, REPORT_ROW_END, .words = maker->options->ending};
     for (size_t i = 0; i < maker->timeline->life_count; i++) {
         maker->lives[i].to = maker->lives[i].to == REPORT_NO_ROW ? at : maker->lives[i].to;
     }
@@ -567,7 +500,6 @@ void swimlane_make(const struct traced_run *run,
 {
     struct text_pool *texts = run->texts;
     struct maker maker = {
-        .texts = texts,
         .run = run,
         .journal = run->world->journal,
         .options = options,
@@ -599,9 +531,8 @@ void swimlane_make(const struct traced_run *run,
     maker.lives = text_memory(texts, LIVES_MAX, sizeof *maker.lives);
     maker.requests = text_memory(texts, (size_t)maker.request_count + 1, sizeof *maker.requests);
     for (uint32_t i = 0; i < maker.request_count; i++) {
-        maker.requests[i].sent = REPORT_NO_ROW;
-        maker.requests[i].effect = REPORT_NO_ROW;
-        maker.requests[i].heard = REPORT_NO_ROW;
+        maker.requests[i] = (struct report_request){
+            .sent = REPORT_NO_ROW, .effect = REPORT_NO_ROW, .heard = REPORT_NO_ROW};
     }
     walk(&maker);
     make_ending(&maker);

@@ -3,18 +3,12 @@
 #include "reports/story/facts/chain.h"
 #include "reports/story/journal/phrase.h"
 #include "reports/story/journal/search.h"
-#include "reports/story/journal/trace_text.h"
 #include "reports/story/words/operator_label.h"
 #include "reports/story/words/outline.h"
-#include "reports/timeline.h"
-#include "sim/core/engine/crash.h"
 #include "sim/core/engine/descriptor.h"
 #include "sim/core/engine/feed.h"
 #include "sim/core/model.h"
-#include "sim/core/tape/fault.h"
 #include "sim/os/words.h"
-#include "sinks/port/port.h"
-#include "sinks/sink.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -23,13 +17,7 @@
 
 static bool is_part_of_subtask(enum lane_kind kind)
 {
-    return kind == LANE_WRITER || kind == LANE_COMMITTER || kind == LANE_OPERATOR ||
-           kind == LANE_POLICY || kind == LANE_TASK;
-}
-
-static bool is_outside(enum lane_kind kind)
-{
-    return kind == LANE_READER || kind == LANE_ACTOR;
+    return IS_ONE_OF(kind, LANE_WRITER, LANE_COMMITTER, LANE_OPERATOR, LANE_POLICY, LANE_TASK);
 }
 
 /* `serve` has no source and no job. */
@@ -81,7 +69,7 @@ static const char *server_of(const struct traced_run *run, uint32_t position)
     const struct printed_message *request = trace_message(run, position);
     const char *host = strchr(request->text, ' ');
     return words_equal(chain_target_of(request), "http") && host != NULL
-               ? text_format(run->texts, "%.*s", (int)strcspn(host + 1, "/ "), host + 1)
+               ? phrase(run, "%.*s", (int)strcspn(host + 1, "/ "), host + 1)
                : product_of(run->texts, chain_target_of(request));
 }
 
@@ -105,10 +93,8 @@ static lane shown_lane(lane who)
     if (is_part_of_subtask(kind) || kind == LANE_SERVICE) {
         return who;
     }
-    return lane_make(is_outside(kind)      ? LANE_ACTOR
-                     : kind == LANE_SOURCE ? LANE_SOURCE
-                                           : LANE_COORDINATOR,
-                     0);
+    const bool is_outside = IS_ONE_OF(kind, LANE_READER, LANE_ACTOR);
+    return lane_make(is_outside ? LANE_ACTOR : kind == LANE_SOURCE ? kind : LANE_COORDINATOR, 0);
 }
 
 /* The coordinator stands between the operators and the services. */
@@ -144,20 +130,15 @@ static lane reader_of(const struct traced_run *run, uint32_t position)
     const struct journal_entry *read = trace_entry(run, position);
     const uint32_t count =
         engine_descriptor_of_run(run->world)->fetches_input ? 0 : run->world->journal->count;
-    uint32_t request = 0;
-    for (uint32_t i = position + 1; i < count && request == 0; i++) {
-        const struct journal_entry *later = trace_entry(run, i);
-        if (later->record == read->record && later->kind == HOST_RECORD) {
-            break;
+    FOR_EACH (at, run, position + 1, count, .record = read->record) {
+        const uint32_t issued = entry_sent_at(run, at);
+        if (is_found(issued) && issued > position) {
+            const lane sender = trace_subtask_lane(run, issued);
+            const bool is_of_attempt = trace_entry(run, issued)->attempt == read->attempt;
+            return is_of_attempt && lane_kind_of(sender) == LANE_WRITER ? sender : read->lane;
         }
-        request = later->record == read->record ? later->request : 0;
-    }
-    for (uint32_t i = position + 1; i < count && request != 0; i++) {
-        const struct journal_entry *later = trace_entry(run, i);
-        if (later->kind == WIRE_ISSUED && later->request == request) {
-            const lane sender = trace_subtask_lane(run, i);
-            const bool is_writer = lane_kind_of(sender) == LANE_WRITER;
-            return is_writer && later->attempt == read->attempt ? sender : read->lane;
+        if (trace_entry(run, at)->kind == HOST_RECORD || entry_request(run, at) != 0) {
+            break;
         }
     }
     return trace_subtask_lane(run, position);
@@ -283,38 +264,8 @@ static const char *start_words(struct text_pool *texts, const struct journal_ent
         texts, "attempt %u starts%s%s%s", (unsigned)entry->attempt, state, how, sink);
 }
 
-static const char *fault_words(struct text_pool *texts, const struct journal_entry *entry)
-{
-    const char *name = fault_kind_name((enum fault_kind)entry->code);
-    char lasting[REPORT_DURATION_SIZE];
-    report_duration(entry->a, lasting);
-    return entry->a == 0 ? text_format(texts, "injected: %s", name)
-                         : text_format(texts, "injected: %s, for %s", name, lasting);
-}
-
 const char *swimlane_words(const struct traced_run *run, uint32_t position)
 {
     const struct journal_entry *entry = journal_at(run->world->journal, position);
-    switch (entry->kind) {
-    case HOST_JOB_STARTED:
-    case HOST_REGION_STARTED:
-        return start_words(run->texts, entry);
-    case HOST_INJECTED:
-        if (engine_descriptor_of_run(run->world)->fetches_input) {
-            break; /* the trace names a worker's signals and held writes */
-        }
-        return crash_is_of_other_task(entry) ? "injected: another task fails"
-                                             : fault_words(run->texts, entry);
-    case HOST_RECORD:
-        return text_format(
-            run->texts, "reads %s %" PRIu32, terms_of(run->world)->record, entry->record);
-    case HOST_CHECKPOINT_TRIGGERED:
-        return text_format(run->texts, "checkpoint %" PRIu32 " begins", entry->checkpoint);
-    case HOST_CHECKPOINT_COMPLETED:
-        return text_format(run->texts, "checkpoint %" PRIu32 " is complete", entry->checkpoint);
-    default:
-        break;
-    }
-    return entry->kind == HOST_HALF_FAILED ? outline_failure(run, position)
-                                           : trace_sentence(run, position);
+    return entry_starts(entry) ? start_words(run->texts, entry) : outline_sentence(run, position);
 }

@@ -13,7 +13,7 @@
 const char *words_of_entry(const struct traced_run *run, uint32_t position)
 {
     return position < run->world->journal->count
-               ? text_format(run->texts, "#%" PRIu32 " %s", position, trace_line(run, position))
+               ? phrase(run, "#%" PRIu32 " %s", position, trace_line(run, position))
                : "";
 }
 

@@ -64,7 +64,7 @@ static void a_witness_has_its_story_its_lanes_and_its_twin(void **state)
         "It fails: cloudtasks/at-least-once-named-ct-al-4",
         "It passes without choice 1",
         "attempt 2 starts",
-        "injected: crash, for 24 h 10 min",
+        "injected fault: crash, for 24 h 10 min",
         "was created again for record 1",
         "(decisive)",
         "the two runs first differ here",

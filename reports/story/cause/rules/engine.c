@@ -199,13 +199,9 @@ void engine_add_details(struct analysis *analysis)
     }
     diagnosis->chain.has[row->pre_commit] |= row->pre_commit > row->now.handed;
     diagnosis->chain.has[analysis->end - 1] = true;
-    FOR_EACH (at,
-              analysis->run,
-              row->now.handed,
-              analysis->end,
-              .by = diagnosis->handed,
-              .kind = HOST_CALL) {
-        diagnosis->chain.has[at] |= trace_entry(analysis->run, at)->code >= HOST_CALL_REVOKE;
+    const struct traced_run *run = analysis->run;
+    FOR_EACH (at, run, row->now.handed, analysis->end, .by = diagnosis->handed, .kind = HOST_CALL) {
+        diagnosis->chain.has[at] |= trace_entry(run, at)->code >= HOST_CALL_REVOKE;
     }
     const bool is_left_behind =
         IS_ONE_OF(

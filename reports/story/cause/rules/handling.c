@@ -264,12 +264,8 @@ bool handling_gave_up_part(const struct analysis *analysis)
     const struct handling_facts *handling = &analysis->handling;
     const char *text = trace_message(run, entry_sent_at(run, handling->fault))->text;
     bool has = handling->is_part && analysis_carries(analysis, handling->fault);
-    FOR_EACH (at,
-              run,
-              handling->fault,
-              handling->span.released,
-              .kind = WIRE_ISSUED,
-              .by = handling->fault) {
+    const uint32_t released = handling->span.released;
+    FOR_EACH (at, run, handling->fault, released, .kind = WIRE_ISSUED, .by = handling->fault) {
         has &= strcmp(trace_message(run, at)->text, text) != 0;
     }
     return has;
@@ -403,13 +399,10 @@ bool handling_called_release_early(const struct analysis *analysis)
     const struct aside_range range = {delivered, analysis->location.since, delivered};
     const struct aside *call = call_or_null(analysis, ASIDE_RELEASE_CALL, range);
     const bool has_failed = analysis->release.follows_write && analysis->location.error != 0;
-    const bool *carriers = analysis->diagnosis.chain.carries;
+    const struct pattern error = {.carriers = analysis->diagnosis.chain.carries,
+                                  .test = trace_is_error};
     return has_failed && call != NULL &&
-           !HAS(analysis->run,
-                delivered,
-                call->position,
-                .carriers = carriers,
-                .test = trace_is_error);
+           !is_found(search_first(analysis->run, delivered, call->position, error));
 }
 
 void explain_early_call(struct analysis *analysis)

@@ -8,11 +8,7 @@ uint32_t release_find_process_end(const struct analysis *analysis, uint32_t posi
 {
     const uint32_t finish = FIRST(analysis->run, 0, analysis->end, .kind = HOST_JOB_FINISHED);
     const uint32_t until = is_found(finish) ? finish : analysis->end;
-    return FIRST(analysis->run,
-                 0,
-                 until,
-                 .by = position,
-                 KINDS(HOST_CRASHED, HOST_CLOSED, HOST_HALF_FAILED));
+    return FIRST(analysis->run, 0, until, .by = position, ANY_PROCESS_END);
 }
 
 /* Where auto.offset.reset made the consumer of a Connect task skip the record. */

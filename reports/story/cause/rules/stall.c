@@ -336,19 +336,15 @@ static bool meets_half_close(const struct traced_run *run, uint32_t response)
 }
 
 /* Google's Java client for BigQuery retries an append by putting it into a queue. Once its StreamWriter is closed, no
- * thread reads that queue. These are the codes for which its ConnectionWorker retries an error inside a response. */
+ * thread reads that queue. Its ConnectionWorker retries an error inside a response for just the transient codes. */
 static void match_retry_after_close(struct analysis *analysis, uint32_t call)
 {
-    constexpr uint64_t codes = CODE(PORT_ABORTED) | CODE(PORT_CANCELLED) |
-                               CODE(PORT_DEADLINE_EXCEEDED) | CODE(PORT_INTERNAL) |
-                               CODE(PORT_RESOURCE_EXHAUSTED) | CODE(PORT_UNAVAILABLE) |
-                               CODE(PORT_UNKNOWN);
     const struct traced_run *run = analysis->run;
     const struct bytes stacks =
         transcript_at(run->transcript_or_null, run->world->journal->count)->data;
     const bool waits = words_find(stacks, BYTES_LITERAL("AbstractApiFuture.get"), 0) < stacks.size;
-    FOR_EACH (
-        at, run, 0, waits ? analysis->end : 0, .kind = WIRE_ANSWERED, .codes = codes, .by = call) {
+    const uint32_t end = waits ? analysis->end : 0;
+    FOR_EACH (at, run, 0, end, .kind = WIRE_ANSWERED, .codes = TRANSIENT_CODES, .by = call) {
         if (trace_entry(run, at)->b != PORT_STREAM_END && meets_half_close(run, at)) {
             analysis_add(analysis, at);
             analysis->diagnosis.hazard = HAZARD_RETRY_AFTER_CLOSE;
