@@ -161,10 +161,8 @@ static void print_result(const struct replay *replay, const struct result *resul
     } else {
         (void)printf("  seed %" PRIu64, replay->session->options->seed);
     }
-    (void)printf(", %" PRIu64 " events, %" PRIu32 " draws, %" PRIu32
-                 " choices, digest 0x%016" PRIx64 "\n",
+    (void)printf(", %" PRIu64 " events, %" PRIu32 " choices, digest 0x%016" PRIx64 "\n",
                  result->events,
-                 result->draws,
                  reproducer_recorded(replay->reproducer).count,
                  result->digest);
     for (uint32_t i = 0; i < result->finding_count; i++) {

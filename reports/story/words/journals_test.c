@@ -243,6 +243,7 @@ static void each_journal_gives_its_text(void **state)
     assert_int_equal(fclose(out), 0);
     script_destroy(script);
     struct bytes printed = bytes_of_text(actual);
+    /* NOLINTNEXTLINE(concurrency-mt-unsafe): there is one thread */
     if (getenv("SINKPROOF_ACCEPT") != NULL) {
         assert_int_equal(file_write(JOURNALS, printed), ERR_OK);
         expected = printed;

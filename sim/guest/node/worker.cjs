@@ -191,6 +191,7 @@ const LIBRARIES = {
   "/kafkajs/src/index.js": (Kafka) => {
     watch(Kafka.prototype, "consumer", (_, __, consumer) => {
       record("read");
+      fs.appendFileSync(LOG, "library\tkafkajs\n");
       for (const name of ["commitOffsets", "seek"]) watch(consumer, name, () => record("release"));
     });
     watch(Kafka.prototype, "producer", (_, __, producer) =>

@@ -215,7 +215,7 @@ static void print_destination(const struct learning *learning,
             "schema",
             text_format(
                 texts,
-                "wrong types in %s, whose columns are guessed (--schema gives yours)",
+                "the column types of %s, which are guessed (--schema gives yours)",
                 words_printable(texts, bytes_of_text(reference_short_name(destination->name)))));
     }
     if (summary->effects_max > 1) {
