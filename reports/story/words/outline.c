@@ -213,15 +213,20 @@ fit_fields(const struct traced_run *run, const struct printed_message *request, 
         texts, "%s ...%s%s", text_copy(texts, start), shows_offset ? "" : offset, rows);
 }
 
+static const char *injection_mark(const struct traced_run *run, uint32_t position)
+{
+    const struct failure *failure =
+        trace_is_error(run, position) ? triggers_failure_or_null(run, position) : NULL;
+    return failure != NULL                    ? phrase(run, " [injected: %s]", failure->name)
+           : trace_is_injected(run, position) ? " [injected]"
+                                              : "";
+}
+
 static const char *
 request_line(const struct traced_run *run, uint32_t position, const struct trace_call_parts *call)
 {
     const uint32_t issued = entry_sent_at(run, position);
-    const struct failure *failure =
-        trace_is_error(run, position) ? triggers_failure_or_null(run, position) : NULL;
-    const char *mark = failure != NULL ? phrase(run, " [injected: %s]", failure->name)
-                       : trace_is_injected(run, position) ? " [injected]"
-                                                          : "";
+    const char *mark = injection_mark(run, position);
     const char *duty = is_found(issued) && duty_at(run, issued) == DUTY_CLOSE ? ", closing" : "";
     const char *sentence = trace_request_sentence(run, position, trace_call_join(run, call));
     return phrase(run, "%s%s: %s%s", trace_actor(run, position), duty, sentence, mark);
@@ -342,7 +347,7 @@ static void make_steps(const struct traced_run *run,
             keep(step->text, step_text(run, diagnosis, &chosen.steps[i]));
         }
     }
-    if (run->transcript_or_null != NULL && diagnosis->position < chosen.end) {
+    if (diagnosis->position < chosen.end) {
         add_actions(run, around, earlier, outline);
     }
 }
@@ -356,7 +361,7 @@ const char *outline_chain(const struct traced_run *run,
     uint32_t left_out = chosen.count;
     for (const struct candidate *step = chosen.steps; step < chosen.steps + chosen.count; step++) {
         if (step->rank > 0) {
-            const char *mark = trace_is_injected(run, step->position) ? " [injected]" : "";
+            const char *mark = injection_mark(run, step->position);
             text = phrase(run, "%s%s%s\n", text, trace_line(run, step->position), mark);
             left_out--;
         }
