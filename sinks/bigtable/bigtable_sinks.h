@@ -1,4 +1,4 @@
-/* The Bigtable sinks; docs/advanced/built-in-sinks.md describes their modes and guarantees.
+/* The Bigtable sinks; sinks/README.md describes their modes and guarantees.
  *
  * The serializer returns an encoded MutateRowsRequest.Entry, in which a timestamp of -1 means that
  * the record has none. In write mode conditional it returns a CheckAndMutateRowRequest, and in append

@@ -1,4 +1,4 @@
-/* The Pub/Sub sink and the Pub/Sub dead-letter queue; docs/advanced/built-in-sinks.md describes both. */
+/* The Pub/Sub sink and the Pub/Sub dead-letter queue; sinks/README.md describes both. */
 #ifndef SINKS_PUBSUB_PUBSUB_SINK_H
 #define SINKS_PUBSUB_PUBSUB_SINK_H
 

@@ -1,4 +1,4 @@
-/* The Spanner sinks; docs/advanced/built-in-sinks.md describes them. Their serializer returns an encoded Mutation. */
+/* The Spanner sinks; sinks/README.md describes them. Their serializer returns an encoded Mutation. */
 #ifndef SINKS_SPANNER_SPANNER_SINKS_H
 #define SINKS_SPANNER_SPANNER_SINKS_H
 

@@ -52,7 +52,7 @@ def test_every_built_in_sink_has_a_case(cases):
 
 
 def test_the_page_of_hazards_says_what_their_cases_show(cases):
-    page = Path("docs/advanced/bigquery-hazards.md").read_text()
+    page = Path("scenarios/regress/README.md").read_text()
     line = r"^\| (R\d+) \|.*\| (\w+) \| `sinkproof replay (\S+)` \|$"
     hazards = re.findall(line, page, re.MULTILINE)
     assert len(hazards) == len(re.findall(r"^\| R\d+ ", page, re.MULTILINE)) > 0

@@ -27,7 +27,8 @@ INSTALLED_SINKS = $(filter-out %_test.c %_test.def %_testkit.c %_testkit.h sinks
 INSTALLED_SCENARIOS = $(shell find scenarios -name corpus -prune -o -name '*.json' -print \
     -o -name '*.jsonl' -print -o -name '*.tape' -print) $(wildcard scenarios/new_sink*/*.in)
 # The manual links to these programs.
-INSTALLED_PAGES = README.md $(wildcard tools/cases/fixtures/upstream/*.*) tools/cases/fixtures/apis/events_api.py \
+INSTALLED_PAGES = README.md sinks/README.md scenarios/regress/README.md \
+    $(wildcard tools/cases/fixtures/upstream/*.*) tools/cases/fixtures/apis/events_api.py \
     $(shell find docs -name target -prune -o -type f -print)
 ROOT = $(DESTDIR)$(PREFIX)
 # Install files below a folder of the prefix, by their paths in the tree.

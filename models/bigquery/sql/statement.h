@@ -1,5 +1,5 @@
 /* Recognises the statements with which sinks move staged rows into a table, and says what each
- * would change. docs/destinations/bigquery.md lists their shapes. Values are copied, compared and
+ * would change. Their shapes are listed below. Values are copied, compared and
  * cast, but never computed with. Nothing here changes a table: query_jobs.c does that.
  *
  * A shape that is not known cannot be told from a syntax error, so both are "not modelled". */

@@ -1,5 +1,5 @@
 /* Reads the rows in a message, a task or a file, without being told its format. Bytes may be
- * hostile. The formats are listed in docs/records.md. */
+ * hostile. The formats are listed below. */
 #ifndef SCENARIOS_READ_RECORDS_PAYLOAD_H
 #define SCENARIOS_READ_RECORDS_PAYLOAD_H
 

@@ -1,7 +1,7 @@
 """Seeded calls of Datastore mode for compare.py: commits, lookups, queries with cursors, and counts.
 
 Versions, times and cursors are left out, and errors are compared by their code. A property has values of
-one type, and a commit of several mutations is transactional; see docs/advanced/model-rules.md.
+one type, and a commit of several mutations is transactional; see models/firestore/firestore.h.
 """
 
 import json

@@ -2,7 +2,7 @@
 
 For every third seed the model is called over REST. The client cannot read the emulator's REST streams.
 Update times are compared by the order in which they first appear, and errors by their code.
-docs/advanced/model-rules.md lists where the two differ on purpose; no call here goes there.
+models/firestore/firestore.h lists where the two differ on purpose; no call here goes there.
 """
 
 import math

@@ -1,6 +1,6 @@
 """Seeded calls of S3's API, for compare.py. MinIO takes the place of an emulator.
 
-They leave out the differences that docs/advanced/s3.md lists.
+They leave out the differences that models/storage/s3.h lists.
 """
 
 import hashlib

@@ -1,5 +1,5 @@
 /* What `check` varies for the sinks of BigQuery, and the scope of their guarantees. The hazards that
- * the scope conditions avoid are shown in docs/advanced/bigquery-hazards.md. */
+ * the scope conditions avoid are shown in scenarios/regress/README.md. */
 #include "scenarios/read/services/rules.h"
 
 const struct wiring_rule bigquery_rules[] = {

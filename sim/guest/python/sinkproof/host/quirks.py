@@ -1,4 +1,4 @@
-"""Workarounds for particular libraries. docs/advanced/process.md lists them for users."""
+"""Workarounds for particular libraries. sim/process/child/quirks.h lists them."""
 
 import contextlib
 import importlib

@@ -1,5 +1,5 @@
 /**
  * Workarounds for particular libraries, one class for each. The rest of the host names no library
- * but Flink. docs/advanced/process.md lists them for users.
+ * but Flink. sim/process/child/quirks.h lists them.
  */
 package io.sinkproof.jvm.quirks;
