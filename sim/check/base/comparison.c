@@ -117,8 +117,8 @@ steer(struct comparison *comparison, struct generator *generator, json_t *ours, 
     comparison->differing.items = differing;
     generator_favour(generator, differing, comparison->differing.count);
     /* The whole budget of a sink in C takes seconds. */
-    if (session->hosted_or_null != NULL && stages_include_all(session->options) &&
-        comparison->compared > 0) {
+    if (engine_descriptor_of(generator->settings.sink)->is_hosted &&
+        stages_include_all(session->options) && comparison->compared > 0) {
         choose_seeds(comparison, generator, open, open_count);
     }
 }

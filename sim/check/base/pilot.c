@@ -19,7 +19,7 @@ uint32_t pilot_size(const struct generator *generator)
 {
     const struct engine_descriptor *engine = engine_descriptor_of(generator->settings.sink);
     const uint32_t share = engine->has_virtual_time ? engine->seeds_default / SEEDS_SHARE : 0;
-    const uint32_t most = generator->session->hosted_or_null != NULL ? SEEDS_HOSTED : SEEDS_IN_C;
+    const uint32_t most = engine->is_hosted ? SEEDS_HOSTED : SEEDS_IN_C;
     return share < most ? share : most;
 }
 

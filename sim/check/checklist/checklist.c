@@ -269,7 +269,9 @@ static bool can_afford(const struct checklist *checklist, enum cell_rank rank)
         return taken_before(checklist, rank) <
                (follows_seeds(checklist) ? SEED_CELLS_OF_WORKER : worker_cell_budget(worker));
     }
-    const uint64_t budget = session->hosted_or_null != NULL ? BUDGET_HOSTED : BUDGET_IN_C;
+    const uint64_t budget =
+        engine_descriptor_of(checklist->stages->generator->settings.sink)->is_hosted ? BUDGET_HOSTED
+                                                                                     : BUDGET_IN_C;
     const uint64_t needed = follows_seeds(checklist) ? budget : budget * OVERDRAFT;
     const uint64_t optional = follows_seeds(checklist) ? 0 : budget;
     return session->options->given[OPTION_ALL_CELLS] ||
@@ -342,7 +344,7 @@ static uint32_t fill_batch(struct checklist *checklist, uint32_t wanted)
 
 static bool has_contract(const struct generator *generator)
 {
-    return generator->session->hosted_or_null != NULL &&
+    return engine_descriptor_of(generator->settings.sink)->is_hosted &&
            engine_descriptor_of(generator->settings.sink)->has_contract;
 }
 

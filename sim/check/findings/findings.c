@@ -144,7 +144,7 @@ static bool is_too_slow(const struct check *check, const struct summary_finding 
 /* Only a process that has made earlier runs can fail because of them. */
 bool findings_may_be_refuted(const struct generator *generator)
 {
-    return generator->session->hosted_or_null != NULL &&
+    return engine_descriptor_of(generator->settings.sink)->is_hosted &&
            !engine_descriptor_of(generator->settings.sink)->fetches_input &&
            !interrupt_is_pending();
 }

@@ -555,7 +555,7 @@ static struct search search_for(struct check *check,
 
 void minimize_reserve(struct check *check)
 {
-    if (check->generator->session->hosted_or_null != NULL) {
+    if (engine_descriptor_of(check->generator->settings.sink)->is_hosted) {
         check->shrunk_or_null = workers_memory(SUMMARY_FINDING_MAX * best_size(check->generator));
     }
 }

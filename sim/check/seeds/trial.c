@@ -100,7 +100,7 @@ static struct sweep_options options_of(struct check *check, struct trial_plan pl
             plan.duration > 0 && (options->duration == 0 || plan.duration < options->duration)
                 ? plan.duration
                 : options->duration,
-        .ends_on_time = session->hosted_or_null != NULL,
+        .ends_on_time = engine_descriptor_of(check->generator->settings.sink)->is_hosted,
         .hang_after = options->hang_after,
         .stop_oracles = plan.stop_oracles,
         .accepted_or_null = &check->accepted,
@@ -174,7 +174,7 @@ enum status trial_finish(struct check *check, struct trial_plan plan, bool runs_
     options.conclude = check->shrunk_or_null != NULL ? findings_shrink_early : NULL;
     /* A hosted sink has fewer runs in all than a pilot takes. */
     const bool steers = runs_rest && plan.seeds.last > STEERING_PILOT_SEEDS &&
-                        check->generator->session->hosted_or_null == NULL;
+                        !engine_descriptor_of(check->generator->settings.sink)->is_hosted;
     return after_sweep(
         check,
         steers ? finish_steered(check, &options)

@@ -72,7 +72,7 @@ static struct trial_plan plan_of(const struct generator *generator)
     const uint64_t of_hosted = count < PATIENCE_HOSTED ? count : PATIENCE_HOSTED;
     return (struct trial_plan){.seeds = seeds,
                                .stop_oracles = UINT64_C(1) << SUMMARY_ORACLE_HANG,
-                               .patience = generator->session->hosted_or_null != NULL
+                               .patience = engine_descriptor_of(generator->settings.sink)->is_hosted
                                                ? of_hosted
                                                : count / PATIENCE_FRACTION};
 }
@@ -321,8 +321,8 @@ static struct schedule schedule_of(struct check *check)
     struct schedule schedule = {
         .check = check,
         .plan = plan_of(check->generator),
-        .seeds_take_turns =
-            session->hosted_or_null != NULL && stages_include_seeds(session->options),
+        .seeds_take_turns = engine_descriptor_of(check->generator->settings.sink)->is_hosted &&
+                            stages_include_seeds(session->options),
         .work[SOURCE_WINDOWS] = WORK_BEFORE_WINDOWS,
         .pacing.stages = &check->stages,
     };

@@ -1,5 +1,6 @@
 #include "sim/check/stages/stage.h"
 
+#include "scenarios/read/contracts/descriptor.h"
 #include "sim/check/findings/failing_cells.h"
 #include "sim/check/findings/question_runs.h"
 #include "sim/check/findings/unconfirmed.h"
@@ -119,7 +120,7 @@ void stages_announce(struct stages *stages, const struct summary *summary)
         const struct probe *witness = stages_witness(stages, finding);
         const bool is_saved = witness != NULL && witness->scenario_or_null != NULL;
         if (!is_saved && summary == stages->summary &&
-            stages->generator->session->hosted_or_null != NULL) {
+            engine_descriptor_of(stages->generator->settings.sink)->is_hosted) {
             unconfirmed_save(stages, finding);
         }
         /* Without the checklist, one seed would stand for all the triggers of its finding. */
