@@ -1,4 +1,30 @@
-/* The model of Bigtable, and the options that a scenario's serializer shares with it. */
+/* The model of Bigtable, and the options that a scenario's serializer shares with it.
+ *
+ * With shared rows, these rules apply:
+ *
+ * - A total is the sum of all versions in a `sum` family, or the newest version of a plain column.
+ *   The sink may add to it, increment it or overwrite it.
+ * - A row gets up to 10 records, or 22 if a sample's amount needs more than 32 bits. Some amounts
+ *   are negative if a sample's is. The records of a row can reach different subtasks.
+ * - The row key must contain the shared field as text, and one write must change all totals of its
+ *   records.
+ * - Other columns are compared only if `fields` names them. Such a column must have the value of
+ *   one of the write's records, so a wrong maximum of merged records can go unnoticed.
+ * - The shared field and the first total are also replaced in the rows of `--records`. With totals,
+ *   the service rejects no rows.
+ * - A sink that only counts its records needs either an amount or a stored key. A SQL table cannot
+ *   declare shared rows.
+ *
+ * --- Limits ---
+ *
+ * - Garbage collection runs when a row is accessed. Under `serve`, a version that a newer one
+ *   pushes beyond the family's limit is reported as destroyed at once, although it stays readable
+ *   until `gc_delay` has passed.
+ * - The rate of a hot row (`hot_row_rate`) rests on one measurement. `RateLimitInfo` is never sent,
+ *   and every edition has microsecond tables.
+ * - Regular expressions are a subset of RE2. The rest, `row_sample_filter` and views return
+ *   `UNIMPLEMENTED`.
+ * - HLL cells merge like sketches, but their bytes are not Google's HLL++ format. */
 #ifndef MODELS_BIGTABLE_BIGTABLE_H
 #define MODELS_BIGTABLE_BIGTABLE_H
 

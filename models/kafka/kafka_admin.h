@@ -1,6 +1,16 @@
 /* The administration of topics (KP-20 to KP-22). Of their settings, only max.message.bytes and the
  * keys that compaction needs have an effect. Any replication factor is taken, because the one broker
- * stands for a cluster. */
+ * stands for a cluster.
+ *
+ * A client can create topics, add partitions, and describe and alter a topic's settings. Settings
+ * without an effect are stored without validation. Any other request that names a topic creates it
+ * with the defaults, after which `CreateTopics` finds that it exists. A worker's source has at
+ * least as many partitions as its run needs. These requests meet no faults of their own.
+ *
+ * The model serves Produce 3 to 12, Fetch 4 to 13, and the requests for metadata, offsets and
+ * transactions, with every compression. A request may have 32 MiB, or 128 MiB decoded, and 10,000
+ * partitions. The fault `unknown_producer_id` needs a script or `adversary`, since Kafka 3.9 does
+ * not send it. */
 #ifndef MODELS_KAFKA_KAFKA_ADMIN_H
 #define MODELS_KAFKA_KAFKA_ADMIN_H
 

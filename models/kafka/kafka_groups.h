@@ -7,7 +7,19 @@
  *   Completing | Preparing if new or changed| waits; leader: Stable | OK          | REBALANCE_IN_PROGRESS
  *   Stable     | the same, or if the leader | its assignment        | OK          | stored
  *
- * A member that leaves or times out also makes the group prepare. */
+ * A member that leaves or times out also makes the group prepare.
+ *
+ * The coordinator follows Kafka's classic protocol, with any assignor and with static members. As
+ * on a default broker, a new group waits 3 s for more members, and a killed member keeps its
+ * partitions until its session times out. A heartbeat may bring a rebalance or the news that the
+ * member was removed. A new member's id may sort first. A commit may be refused, or fail after it
+ * was stored.
+ *
+ * With `group.protocol=consumer` (KIP-848), the coordinator assigns the partitions, and a session
+ * lasts 45 s. Only the assignor `range` keeps equal partitions of two topics together.
+ *
+ * Offsets that a producer sends to its transaction count when the transaction commits. Until then,
+ * a consumer that requires stable offsets has to wait. */
 #ifndef MODELS_KAFKA_KAFKA_GROUPS_H
 #define MODELS_KAFKA_KAFKA_GROUPS_H
 

@@ -1,4 +1,19 @@
-/* The model of a PostgreSQL server, for real clients. */
+/* The model of a PostgreSQL server, for real clients.
+ *
+ * - The server notices a lost connection at once, and is back at once after a restart. A real one
+ *   may hold locks for longer.
+ * - DDL is part of its transaction, and others wait for a table that is being created or dropped.
+ *   There are no other table locks, so `TRUNCATE` acts like `DELETE`.
+ * - An entry of a unique index has at most 2,704 bytes after compression. The compressed size is
+ *   estimated.
+ * - Under `SERIALIZABLE`, any committed change of a table that a writing transaction has read
+ *   aborts it. A real server aborts fewer.
+ * - Under `serve`, a late round trip takes effect as soon as a statement waits for a lock.
+ * - A statement that has waited for a lock starts again. Rows without `ORDER BY` come in the order
+ *   of their first insert.
+ * - The time zone is UTC, and texts sort by their bytes. Dates must be in ISO format. `jsonb` is
+ *   not normalised.
+ * - A message has at most 32 MiB, a `COPY` 64 MiB, and an expression 100 levels. */
 #ifndef MODELS_POSTGRES_POSTGRES_H
 #define MODELS_POSTGRES_POSTGRES_H
 

@@ -1,6 +1,21 @@
 /* The part of PostgreSQL's SQL that the model runs: scalar expressions, and statements on one table.
  * A statement is parsed each time that it is described or run. Text that the parser does not know is
- * refused as not modelled, because it cannot tell that from a syntax error. */
+ * refused as not modelled, because it cannot tell that from a syntax error.
+ *
+ * - Writes: `INSERT ... VALUES` with `ON CONFLICT`, `UPDATE`, `DELETE`, `RETURNING`, `TRUNCATE`;
+ *   `COPY FROM STDIN` as text, CSV or binary
+ * - Queries: one table or `pg_prepared_xacts`, with `WHERE`, `ORDER BY`, `LIMIT` and `FOR UPDATE`;
+ *   `count`, `sum`, `min`, `max`
+ * - Expressions: parameters, literals, casts, comparisons, `AND`, `OR`, `NOT`, `IN`, `LIKE`, `IS
+ *   NULL`, `IS DISTINCT FROM`, `||`, arithmetic on integers and `numeric`; `coalesce`, `greatest`,
+ *   `least`, `now`, `gen_random_uuid`
+ * - Transactions: all isolation levels, savepoints, aborted transactions, `PREPARE TRANSACTION`;
+ *   waits for row locks and unique keys, with deadlock detection after one second, `lock_timeout`
+ *   and `statement_timeout`
+ * - DDL: `CREATE TABLE` with primary keys, `UNIQUE`, `NOT NULL`, `CHECK`, defaults, serial and
+ *   identity columns; `CREATE INDEX`, `CREATE SCHEMA`, `DROP TABLE`
+ * - Types: `boolean`, integers, `numeric`, `real`, `double precision`, `text`, `varchar`, `bytea`,
+ *   `date`, `timestamp`, `timestamptz`, `uuid`, `json`, `jsonb` */
 #ifndef MODELS_POSTGRES_SQL_H
 #define MODELS_POSTGRES_SQL_H
 

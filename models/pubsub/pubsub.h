@@ -1,4 +1,18 @@
-/* The model of Pub/Sub; docs/destinations/pubsub.md describes it. */
+/* The model of Pub/Sub; docs/destinations/pubsub.md describes it.
+ *
+ * To remove the duplicates of retries and restores, put the source position into each message, and
+ * have the consumer store it with its effect, for longer than any replay (PS-5). The model option
+ * `consumer` adds such a consumer. Message ordering covers only the first copy of each message
+ * (PS-3).
+ *
+ * - In a filter's strings, only the escapes `\"` and `\\` are modelled.
+ * - `StreamingPull` counts all leases of the subscription against `max_outstanding_messages`; for a
+ *   worker, it counts those of the stream. It ignores `max_outstanding_bytes`.
+ * - `UpdateSubscription` changes the ack deadline, retention and exactly-once delivery, and a
+ *   worker's two policies. It ignores other mutable settings. Over REST, settings that the model
+ *   does not use are dropped.
+ * - Attribute keys that begin with `goog` are refused, except for seven keys of tracing and
+ *   schemas. No source lists the exceptions. */
 #ifndef MODELS_PUBSUB_PUBSUB_H
 #define MODELS_PUBSUB_PUBSUB_H
 

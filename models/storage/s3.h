@@ -8,7 +8,40 @@
  *                             as its generation, and that part's ETag as its condition
  *   AbortMultipartUpload      CancelResumableWrite
  *
- * An upload's name is s3://BUCKET/KEY?ID, since its id is valid only for its own key. */
+ * An upload's name is s3://BUCKET/KEY?ID, since its id is valid only for its own key.
+ *
+ * - Objects: Put, get with a range, head, copy, delete, and delete in batches; content type,
+ *   encoding and user metadata
+ * - Conditions: `If-None-Match: *`, and `If-Match` with an ETag
+ * - Multipart uploads: Create, upload a part, complete and abort. Each part but the last needs 5
+ *   MiB.
+ * - Buckets: Create, head, location, delete, and both versions of the listing
+ * - Failures: `SlowDown`, `ServiceUnavailable`, `InternalError`, `RequestTimeout`, `ExpiredToken`,
+ *   `AccessDenied`, `OperationAborted`, `ConditionalRequestConflict`, an error for one key of a
+ *   batch of deletions, an error in a response with status 200, a short page, and those of the
+ *   network
+ *
+ * --- Limits ---
+ *
+ * - Any other operation gets status 501, and is named. That includes versions, tags, and the
+ *   listing or copying of parts.
+ * - Signatures are not checked, nor any checksum but `Content-MD5`. A request may have 32 MiB, and
+ *   an object 128 MiB.
+ * - Iceberg's `S3FileIO` works in a job. Its data files count as stored before they are committed,
+ *   so the check asks (`unjudged/iceberg-commits`). It may also ask about the random id of a
+ *   snapshot. To judge commits, check the sink.
+ *
+ * --- Differences from MinIO ---
+ *
+ * The case `minio/agrees` sends seeded calls to the model and to `minio`. The calls leave out these
+ * cases:
+ *
+ * - Abort an upload that has ended. The model: `NoSuchUpload`, as S3 documents. MinIO: 204.
+ * - Complete such an upload with a condition that fails. The model: `NoSuchUpload`. MinIO:
+ *   `PreconditionFailed`.
+ * - Copy an object that came in parts. The model: Its ETag is its MD5 hash, as S3 documents. MinIO:
+ *   It can keep its ETag.
+ * - A listing whose last page is full. The model: It ends there. MinIO: An empty page can follow. */
 #ifndef MODELS_STORAGE_S3_H
 #define MODELS_STORAGE_S3_H
 

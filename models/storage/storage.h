@@ -1,4 +1,16 @@
-/* The model of object storage: buckets, the objects in them, and uploads that are not finished. */
+/* The model of object storage: buckets, the objects in them, and uploads that are not finished.
+ *
+ * Not modelled:
+ *
+ * - Moving objects, changing their metadata, older generations, the gRPC API, and the XML API
+ *   except for downloads from `storage.googleapis.com`, as Go's client makes them. `matchGlob`,
+ *   `deleteSourceObjects`, conditions with `NotMatch` and a metageneration other than 1 get status
+ *   501.
+ * - The rules for characters in the names of buckets and objects. Generations count from 1.
+ * - Objects of more than 128 MiB. Temporary objects that are never deleted are not reported.
+ *
+ * For the sinks in C, a bucket named `projects/_/buckets/NAME` has gRPC's limit of 2 MiB for a
+ * message. */
 #ifndef MODELS_STORAGE_STORAGE_H
 #define MODELS_STORAGE_STORAGE_H
 

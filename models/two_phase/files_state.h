@@ -1,4 +1,19 @@
-/* What the files of the file system model share. */
+/* What the files of the file system model share.
+ *
+ * Each run draws whether renames behave as on POSIX or as on HDFS (`model.rename`). Renames through
+ * Hadoop's API always behave as on HDFS. POSIX replaces a file and makes a missing parent, where
+ * HDFS returns false. As on NFS, a rename that has happened can report a missing source. Data can
+ * be lost until `sync`, or Hadoop's `hflush`, `hsync` or `close`. Like Flink's own recoverable
+ * writer, the model's writer assumes that a missing file has been committed.
+ *
+ * --- Limits ---
+ *
+ * - `open` reads the whole file, so a read never fails halfway and does not see later writes.
+ * - Listings are sorted by name. There are no permissions, links, or Hadoop's `append` and
+ *   `truncate`.
+ * - Markers such as `_SUCCESS`, and hidden files that are left behind, are not judged.
+ * - A temporary name may be used again, so a repeated commit shows as duplicate rows and not under
+ *   `idempotent-commit`. */
 #ifndef MODELS_TWO_PHASE_FILES_STATE_H
 #define MODELS_TWO_PHASE_FILES_STATE_H
 

@@ -1,4 +1,29 @@
-/* What `check` does differently for an upgrade. Without one, the functions do nothing. */
+/* What `check` does differently for an upgrade. Without one, the functions do nothing.
+ *
+ * --- The report ---
+ *
+ * The result is inconclusive if no state passed between the sides, if the old side makes
+ * committables but none was pending at a change, or if no requested rollback happened. In JSON,
+ * `evidence[].check.upgrade` has the counts.
+ *
+ * Each failure is replayed on each side alone. Its faults may hit other requests there, so each
+ * side also runs 48 seeds.
+ *
+ * - `upgrade-loud`: Only the upgrade fails, and the job stops.
+ * - `upgrade-silent`: Only the upgrade fails, and the job goes on.
+ * - `old-side`, `new-side`, `both-sides`: A side fails by itself, which may hide another fault.
+ *
+ * If you accept a finding of one side, you also accept a finding of the upgrade that has the same
+ * id.
+ *
+ * --- In every check of a Java or SQL job ---
+ *
+ * A resubmitted job is built afresh, and its state is matched by operator id or `setUidHash`. So a
+ * random `uid` is found.
+ *
+ * Another parallelism can change the id of an operator without a `uid`. In a `SinkUnderTest` that
+ * fails the restore. In a `StreamUnderTest` or a SQL job, the same operator keeps its state, and
+ * `--verbose` says under `not judged` that Flink would refuse the restore. */
 #ifndef SIM_CHECK_UPGRADES_H
 #define SIM_CHECK_UPGRADES_H
 

@@ -1,5 +1,16 @@
 /* The network side of `serve`: one thread, one port for gRPC and REST, and the client's process.
- * It is implemented in net/, or by no_server.c in a build without the network libraries. */
+ * It is implemented in net/, or by no_server.c in a build without the network libraries.
+ *
+ * - There is no authentication. Without `--host`, the server listens on loopback and refuses other
+ *   host names.
+ * - It does not enforce the deadline of a bidirectional stream, or Spanner's 100 streams per
+ *   connection.
+ * - Over 1,000 cancelled gRPC calls in a burst can cause a `GOAWAY` that the report does not name.
+ * - Tasks go to a modelled handler; pause a queue to read them back.
+ * - A request may have 32 MiB (128 MiB decoded) and 64 levels, and all requests in transit may have
+ *   512 MiB together.
+ * - There may be 480 connections per protocol (240 with TLS), 1,000 streams on each, and 1,024
+ *   scripted faults. */
 #ifndef SIM_SERVE_SERVER_H
 #define SIM_SERVE_SERVER_H
 

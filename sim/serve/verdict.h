@@ -1,5 +1,10 @@
 /* The verdict on one served run, in texts that outlive its backend. A real client is not
- * deterministic, so the best verdict is "no violation observed". */
+ * deterministic, so the best verdict is "no violation observed".
+ *
+ * If the command fails or hangs, loss cannot be judged. The run fails (`progress`) if the service
+ * itself refused the same write three times. The run is not counted after a fault that clients need
+ * not overcome, such as an outage, a code that Google's clients do not all retry, or a second fault
+ * on one request. Otherwise it is inconclusive. */
 #ifndef SIM_SERVE_VERDICT_H
 #define SIM_SERVE_VERDICT_H
 

@@ -1,7 +1,18 @@
 /* The user's scripts of SQL, and the database's own client, which runs them.
  *
  * Most scripts are plain statements. The server takes those whole, without the cost of a process in each run.
- * Once it has refused that, the client runs them. */
+ * Once it has refused that, the client runs them.
+ *
+ * An error ends the check with status 2 and the line of its statement, unless it leaves the tables
+ * as the script means them:
+ *
+ * - PostgreSQL: dropping what does not exist; a schema or role that exists; grants, owners and
+ *   comments; settings, statistics and `\restrict` of a newer release
+ * - MySQL, MariaDB: a database that exists; unknown variables; accounts and grants; `GTID_PURGED`
+ *
+ * PostgreSQL has one database, so `CREATE DATABASE`, `DROP DATABASE` and `\connect` are skipped.
+ * Roles that a script names are created. On MariaDB, the collations `utf8mb4_0900_*` become its own
+ * equivalents. */
 #ifndef SIM_SERVERS_SCRIPTS_H
 #define SIM_SERVERS_SCRIPTS_H
 

@@ -1,7 +1,9 @@
 /* The file in which a user accepts findings. Each line has the id of a finding, its triggers in brackets,
  * and a reason: "loss/Publish/error-ignored[http_401,http_403]  why". Without brackets it accepts any trigger.
  * With "after=59m45s" among the triggers, it accepts the finding only after a longer delay.
- * Empty lines and lines that begin with # are ignored. */
+ * Empty lines and lines that begin with # are ignored.
+ *
+ * - Brackets that cannot be failures, such as `[ORDERS-17]`, begin the reason. */
 #ifndef SIM_SWEEP_ACCEPTED_H
 #define SIM_SWEEP_ACCEPTED_H
 

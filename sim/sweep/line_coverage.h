@@ -1,4 +1,24 @@
-/* Asks the host which lines of the sink have run. With --no-coverage, all lists are empty. */
+/* Asks the host which lines of the sink have run. With --no-coverage, all lists are empty.
+ *
+ * `--verbose` and `--json` list all lines that never ran, beginning with the code for writing and
+ * committing. The page of `--html`, and `code_run` in `--json`, give a sink's share by file. A SQL
+ * table of a connector that sinkproof knows is measured only with `--coverage`. `--no-coverage` is
+ * for code that inspects its own bytecode; it changes no digest.
+ *
+ * - A Python sink: the modules in and below the folder of the sink's file
+ * - A Python worker: the modules in the working directory or beside its script, except those that
+ *   use Numba
+ * - Java: the classes in directories, and those of your class's or main class's project; for a
+ *   sink, also those of another project that uses the sink API
+ * - Go: the main module, in virtual time
+ *
+ * A Java project is the first two parts of a package, or more below `org.apache`, `com.google` and
+ * the like. Other languages are not measured, and a worker takes no `--coverage`.
+ *
+ * - A Java class that never ran is not listed; the report lists the line that would have used it.
+ * - JaCoCo counts a line as not run if its call has always thrown. Handlers that a crashed
+ *   attempt's threads pass through count as run.
+ * - `merge` joins the lists of shards, but not the files of `--coverage`. */
 #ifndef SIM_SWEEP_LINE_COVERAGE_H
 #define SIM_SWEEP_LINE_COVERAGE_H
 

@@ -1,5 +1,9 @@
 /* What became of the ids in stored accept files and baselines. Their readers look each id up here once, and
- * nothing else knows what an earlier release called a finding. */
+ * nothing else knows what an earlier release called a finding.
+ *
+ * If a later release splits an id, your accepted line still covers the findings that were split
+ * off. If a finding moves to an id that other bugs have too, the report offers the line to write
+ * instead. In a baseline, a finding whose id has changed is `new`. */
 #ifndef SIM_SWEEP_RENAMED_IDS_H
 #define SIM_SWEEP_RENAMED_IDS_H
 

@@ -7,7 +7,17 @@
  *   twin-KEY.history    what it did in a twin, which several runs may need
  *
  * Each run has its own files, so those that are not wanted can be deleted. A replay goes on if the models now give
- * another digest, for as long as it asks for the same observations in the same order. */
+ * another digest, for as long as it asks for the same observations in the same order.
+ *
+ * `SINKPROOF_RECORD=DIR` makes `check` keep all that a worker or job does in virtual time. With the
+ * same release and the flags that describe the program, `replay` then judges and explains any of
+ * those runs without the program, a JVM or a database:
+ *
+ *     sinkproof replay DIR/run-*.json --records orders.jsonl -- DIR/trials.history
+ *
+ * It omits what needs line coverage or further runs: suspect lines, tested assumptions, and the
+ * questions about unwritten tables and side programs. Secrets are overwritten, and a run that
+ * depended on one gets no verdict or is marked `changed`. */
 #ifndef SIM_WORKER_ARCHIVE_H
 #define SIM_WORKER_ARCHIVE_H
 

@@ -1,5 +1,17 @@
 /* Go's runtime calls the kernel directly, so a Go worker can run in virtual time only after it has been built
- * again with the changes of sim/guest/go. The user's program and toolchain stay as they are. */
+ * again with the changes of sim/guest/go. The user's program and toolchain stay as they are.
+ *
+ * - Flags: Tags, flags and variables come from the program's build information. cgo is on, the tag
+ *   `netcgo` replaces `netgo`, and the program is linked dynamically. `-gcflags` with `-N` is left
+ *   out.
+ * - Goroutines: One runs at a time, until it waits. The tape chooses whether a goroutine that gets
+ *   ready overtakes the others, and which case of a `select` is taken. A race between two
+ *   statements that do not wait is not found.
+ * - Processors: `runtime.NumCPU` and `runtime.GOMAXPROCS` report two.
+ * - Memory: The collector stays off below 1 GiB, so finalizers do not run.
+ * - Lines: `look at` and `never ran` name the lines of the main module, apart from generated files
+ *   and those that import `C`. A call of a client is recognised by its method's name, such as `Ack`
+ *   or `WriteMessages`. */
 #ifndef SIM_WORKER_GO_PROGRAM_H
 #define SIM_WORKER_GO_PROGRAM_H
 

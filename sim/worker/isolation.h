@@ -1,4 +1,18 @@
-/* Decides, before the first run, what keeps a worker away from real services. */
+/* Decides, before the first run, what keeps a worker away from real services.
+ *
+ * --- Network and files ---
+ *
+ * Each instance has its own network and files, and the credentials and certificate authority of
+ * `serve --tls`.
+ *
+ * With `--volume DIR`, each instance has its own volume, as in a StatefulSet. A kill loses no write
+ * that has reached the kernel, so a missing `fsync` is not found. A folder directly below `/` must
+ * exist before the check.
+ *
+ * --- Without namespaces ---
+ *
+ * Where a platform denies user namespaces, each attempt starts in a copy of the working directory,
+ * at another path. The C function `popen` is refused. */
 #ifndef SIM_WORKER_ISOLATION_H
 #define SIM_WORKER_ISOLATION_H
 

@@ -1,4 +1,26 @@
-/* The lines of a worker's code that a finding points to. */
+/* The lines of a worker's code that a finding points to.
+ *
+ * A report names the lines of your own code that write, acknowledge or commit through these
+ * clients:
+ *
+ * - Python: gRPC, HTTP, Google's clients, confluent-kafka, kafka-python, aiokafka, psycopg 2 and 3,
+ *   asyncpg, PyMySQL, redis-py, PyMongo
+ * - JVM: gRPC, HTTP, Google's and Kafka's clients, the JDBC drivers of PostgreSQL, MariaDB and
+ *   MySQL
+ * - Node: `fetch`, `http`, `pg`, kafkajs, Google's clients for Pub/Sub and BigQuery
+ * - Go: any, by the names of its methods, in virtual time
+ *
+ * Besides `look at` and `the write`, it may name lines such as these:
+ *
+ * - `the usual write`: The worker never began to write this row, so this is its latest write of
+ *   another.
+ * - `the missing write`: This line makes one of the message's writes without faults, and did not in
+ *   this run.
+ * - `the next write`: A total is wrong, and this is the first write after the step marked `>`.
+ * - `the deciding request`: The harm came from a request without the row, such as a flush or a
+ *   delete.
+ *
+ * If a client batches rows, the report may only be able to name the last call before the request. */
 #ifndef SIM_WORKER_OWN_LINES_H
 #define SIM_WORKER_OWN_LINES_H
 

@@ -2,7 +2,14 @@
  * service or a function. This file finds the port and spreads the requests of push_queue.h over the instances.
  * An instance gets more concurrent requests as they succeed, and no new ones after SIGTERM.
  *
- * Not modelled: redirects, Retry-After, and the throttling of an idle instance's processor. */
+ * Not modelled: redirects, Retry-After, and the throttling of an idle instance's processor.
+ *
+ * - An instance gets at most eight requests at once. While no instance listens, messages wait and
+ *   use no attempts; the windows account for those.
+ * - A task follows up to five redirects on its own host. Any other redirect counts as a failure.
+ * - With status 429 or 503, a `Retry-After` in seconds lengthens a task's backoff, up to an hour.
+ *   The windows do not count on it.
+ * - In real time, the backoff of a push or task is at most 4 s, and a queue's rate is not limited. */
 #ifndef SIM_WORKER_PUSH_H
 #define SIM_WORKER_PUSH_H
 

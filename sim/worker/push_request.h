@@ -1,4 +1,11 @@
-/* One delivery of a push subscription or a queue: an HTTP request on a connection of its own. */
+/* One delivery of a push subscription or a queue: an HTTP request on a connection of its own.
+ *
+ * A request has the `X-CloudTasks-` headers `QueueName`, `TaskName`, `TaskRetryCount`,
+ * `TaskExecutionCount` and `TaskETA`. A retry also has an empty `TaskRetryReason`, and
+ * `TaskPreviousResponse`, which is 504 after a timeout and 503 after a broken connection. Cloud
+ * Tasks sets no `Content-Type`. A task gets `application/json`, unless the file describes a whole
+ * task, with its `name` or `url`. The task's name is a number. A sample can set any header, as in
+ * `"@attributes": {"X-CloudTasks-TaskName": "order-{n}"}`. */
 #ifndef SIM_WORKER_PUSH_REQUEST_H
 #define SIM_WORKER_PUSH_REQUEST_H
 

@@ -4,7 +4,42 @@
  * report's chain, call and diagram, all come from it.
  *
  * For example, an oracle misses record 5 at a checkpoint, and the diagnosis points at the error
- * after which it was not sent again. */
+ * after which it was not sent again.
+ *
+ * --- Causes ---
+ *
+ * sinkproof follows each row through the sink, its requests and the service. The cause of a loss is
+ * the step at which the last copy of the row went, and the cause of a duplicate is the step that
+ * added a copy. It cannot look into the sink's memory or state, so a run does not always show that
+ * step:
+ *
+ * - A row that `write` drops looks like a row that `flush` leaves in a buffer. The id is
+ *   `loss/write/never-sent` if the sink sent later rows, or logged a warning during that `write`,
+ *   and otherwise `loss/flush/not-flushed`.
+ * - If the row may have been in the sink's state, the id lists the candidates, as in
+ *   `loss/undetermined/not-restored/not-flushed`. If one candidate is already reported or accepted,
+ *   the run counts under that finding.
+ *
+ * If a run does not show each fact on which a cause rests, the report says "cause not determined",
+ * and gives no remedy. JSON lists those facts as `premises`.
+ *
+ * In a very long run, only a sample of the violations is traced to a cause. A crash or hang of a
+ * sink in C has no id, so it cannot be accepted.
+ *
+ * For a worker, the cause is the step at which the harmed message departs from a run without
+ * faults. A lost update is reported only as `loss/short-total` if its query and update use
+ * different connections, or Spanner's SQL.
+ *
+ * --- The steps of a finding ---
+ *
+ * A report omits `it needs` and `first difference` for sinks in C and workers in real time. It also
+ * omits `it needs` if the shrunk run has more than six choices, and `ran only in the failing run`
+ * if the run took more than five seconds.
+ *
+ * A trace omits default values, prints enums as numbers, and shortens long names with a digest. It
+ * cannot tell equal records apart, or find records in a compressed or very large file.
+ *
+ * `it logged` quotes standard output and standard error, but no log files. */
 #ifndef REPORTS_STORY_CAUSE_DIAGNOSIS_H
 #define REPORTS_STORY_CAUSE_DIAGNOSIS_H
 

@@ -1,5 +1,11 @@
 /* A second instance of a Java sink in the same job, with a destination of its own. It is there in the
- * runs that set the sink's option SECOND_INSTANCE_OPTION, and gets about half of the keys. */
+ * runs that set the sink's option SECOND_INSTANCE_OPTION, and gets about half of the keys.
+ *
+ * Even without `secondSink`, some runs have a second copy of an at-least-once Java or SQL sink, if
+ * it is `KafkaSink`, or has no committer and writes to Pub/Sub, Cloud Tasks, Bigtable, BigQuery,
+ * Spanner or Kafka. In a statement set, another sink with the same connector, format and guarantee
+ * takes the copy's place. Sinks of different connectors, changelogs, files and lakes are checked
+ * one at a time; the check of the whole job runs them together. */
 #ifndef SCENARIOS_READ_CONTRACTS_SECOND_INSTANCE_H
 #define SCENARIOS_READ_CONTRACTS_SECOND_INSTANCE_H
 

@@ -1,5 +1,21 @@
 /* Reads the rows in a message, a task or a file, without being told its format. Bytes may be
- * hostile. The formats are listed below. */
+ * hostile. The formats are listed below.
+ *
+ * A message, task or file may expand to 128 MiB and 1,048,576 rows. These formats need no
+ * declaration:
+ *
+ * - JSON objects, arrays and lines, also after a schema registry's prefix. An object that lacks the
+ *   key is treated as an envelope. Its rows are the items of its arrays, or else its largest member
+ *   that has the key. Members named `before` and `old` are tried last.
+ * - CSV. Without a header, the order must be that of the input's fields, or one cell must hold
+ *   JSON.
+ * - Avro containers and Parquet, with no codec, deflate or gzip, Snappy or Zstandard. Envelopes in
+ *   them are opened as in JSON.
+ * - gzip, zlib, Zstandard and base64 around these, up to eight layers with envelopes.
+ *
+ * A `decode` method runs in a process of its own, and is not called for the cells of a table. Under
+ * `serve`, `--decode COMMAND` names a program that decodes one payload within a minute. Give the
+ * same flag to `judge`. */
 #ifndef SCENARIOS_READ_RECORDS_PAYLOAD_H
 #define SCENARIOS_READ_RECORDS_PAYLOAD_H
 

@@ -1,4 +1,22 @@
-/* A user's BigQuery table: its schema, and what each of the user's JSON rows must be stored as. */
+/* A user's BigQuery table: its schema, and what each of the user's JSON rows must be stored as.
+ *
+ * In a scenario, set `workload.schema`. A row that does not fit goes to the failure policy, with a
+ * warning. A sink in C gets each row as protobuf (`sinks/bigquery/schema.h`). With `--key COLUMN`,
+ * `bigquery-at-least-once` also tries change data capture.
+ *
+ * Numbers may be strings, and exact types do not pass through a double. BYTES are base64, a
+ * TIMESTAMP may be seconds since 1970, an INTERVAL is `"1-2 3 4:5:6"`, and a RANGE is `{"start":
+ * "2024-03-01", "end": null}` or `"2024-03-01, UNBOUNDED)"`. `maxLength`, `precision` and `scale`
+ * are enforced.
+ *
+ * Besides [the limits of the model, these limits apply:
+ *
+ * - A table has at most 10,000 columns and 15 levels. In file loads, a RANGE counts as a record of
+ *   two fields. Wide tables are slow.
+ * - JSON and GEOGRAPHY are compared as text.
+ * - A missing field gets its default before the sink sees it; functions give fixed values.
+ * - `bigquery-file-loads` refuses column names that Avro does not allow.
+ * - `--key` takes one column. */
 #ifndef SCENARIOS_READ_TABLES_USER_TABLE_H
 #define SCENARIOS_READ_TABLES_USER_TABLE_H
 

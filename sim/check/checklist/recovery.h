@@ -2,7 +2,14 @@
  *
  * Failures after which the sink does the same, from the same lines and after a similar pause, are taken to
  * have one handler. One failure of each handler is repeated with several requests in flight, under
- * preemption, and with a second failure in the handler's first and last request. */
+ * preemption, and with a second failure in the handler's first and last request.
+ *
+ * Recovery. For up to eight ways in which the sink handles a failure, that failure is repeated with
+ * several requests in flight, with other orders of threads, and with a second failure inside the
+ * handler. `--quick` leaves this out.
+ *
+ * Retries. The report names a call that fails the job at a transient failure which another call
+ * retries. It also names a call that ignores a retry setting which other calls follow. */
 #ifndef SIM_CHECK_CHECKLIST_RECOVERY_H
 #define SIM_CHECK_CHECKLIST_RECOVERY_H
 

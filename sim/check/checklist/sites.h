@@ -1,4 +1,21 @@
-/* The call sites that a checklist knows, and how much of its budget each deserves. */
+/* The call sites that a checklist knows, and how much of its budget each deserves.
+ *
+ * A sink can handle an error well in one place and ignore it in another. The checklist therefore
+ * gives each call site its own cells:
+ *
+ *     writer Query, MERGE depot.fares dstTableAlias USING at MergeQueries.java:197 < 171 < BigQuerySinkTask.java:666
+ *
+ * Two requests have different sites if they differ in their method, their resource, their SQL up to
+ * its first value, or the lines of your code that sent them. Of a worker's stack, the innermost six
+ * of your own frames count.
+ *
+ * The lines are not known for messages on a gRPC stream, for native drivers, or for what a library
+ * sends from its own thread. Such a request counts under the first site with the same call and
+ * statement.
+ *
+ * A site that appears only after a failure or in a seed gets its cells later. Beyond four sites of
+ * one statement, or eight statements of one call, most cells need `--all-cells`. A pass names what
+ * it left out. */
 #ifndef SIM_CHECK_CHECKLIST_SITES_H
 #define SIM_CHECK_CHECKLIST_SITES_H
 

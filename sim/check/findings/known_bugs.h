@@ -1,4 +1,46 @@
-/* Bugs in published software. They annotate findings, and never change a verdict. */
+/* Bugs in published software. They annotate findings, and never change a verdict.
+ *
+ * --- Causes that no program of docs/bugs.md shows ---
+ *
+ * - `KafkaSink` 5.0.0. Symptom: `flush` hangs. Cause: After a fatal error of `AddPartitionsToTxn`,
+ *   `flushNewPartitions` queues a request that the failed producer never sends, and waits without a
+ *   timeout.
+ * - . Symptom: readers wait after a scale-down. Cause: With `INCREMENTING`, the search for
+ *   transactions to abort ends at the first subtask that has used no id.
+ * - . Symptom: readers wait for a replaced writer. Cause: It can start a transaction after its
+ *   successor has looked for open ones.
+ * - `upsert-kafka` 5.0.0. Symptom: a key ends with a wrong value. Cause: With a buffer, it sets its
+ *   parallelism on the stream and does not tell the planner, so the plan has `REBALANCE` in place
+ *   of `HASH`.
+ * - `FileSink` 2.3.0. Symptom: compaction in batch mode cannot be restored. Cause: `FileCommitter`
+ *   deletes the compacted files, which `CompactService` reads again if that task restarts.
+ * - Paimon 1.1.1. Symptom: files are added twice. Cause: `FileStoreCommitImpl` retries an append
+ *   without a check for conflicts.
+ * - OpenSearch connector 2.0.0. Symptom: its client leaks. Cause: `Opensearch2Writer` starts the
+ *   client in its constructor, so Flink has no writer to close if the emitter then throws.
+ * - Aiven's Cloud Storage connector. Symptom: a late upload replaces a newer one. Cause: It names
+ *   an object after its first offset, and sets no precondition.
+ *
+ * --- Further pitfalls ---
+ *
+ * - With `enableBatchMode`, Aiven's BigQuery connector offers each offset only once. If that commit
+ *   fails and no more records come, the offset is never committed.
+ * - After a restart without state, file loads of more than 10,000 files in flink-connector-gcp can
+ *   take an earlier job's copy for their own.
+ * - Beam's at-least-once `BigQueryIO` creates a missing table if an append returns
+ *   `PERMISSION_DENIED`, but not after `NOT_FOUND`. The model allows both (BQW-46).
+ * - If the response to an upload is lost, `pandas-gbq` raises an error although its rows are
+ *   loaded. A caller that retries then stores them twice.
+ *
+ * --- Known bugs ---
+ *
+ * That a finding matches a known bug never changes the verdict. A match needs that release's jar on
+ * the class path, the connector's own code in the call that did the harm, and the events that the
+ * bug needs.
+ *
+ * The open transaction of `KafkaSink` is so rare that it can escape a default check, and a check
+ * that ends early does not reach it. The case of Paimon's appends needs settings that favour a
+ * zombie. Repeated runs of Flink's MongoDB sink and of `KafkaSink` 3.4.0 have differed. */
 #ifndef SIM_CHECK_FINDINGS_KNOWN_BUGS_H
 #define SIM_CHECK_FINDINGS_KNOWN_BUGS_H
 

@@ -1,4 +1,11 @@
-/* Shrinks the scenario and the tape of a failure together. */
+/* Shrinks the scenario and the tape of a failure together.
+ *
+ * The findings share 45 seconds for shrinking, and each gets at least 15; `--shrink-for` sets
+ * another limit. Saved and accepted findings are not shrunk. A run that took more than five seconds
+ * is shrunk only with that flag, or by the `shrink` command that the check prints.
+ *
+ * A Java, SQL, Connect or Python sink makes many runs in one process, so a violation is a finding
+ * only if it repeats in a fresh process. If none does, the status is 3. */
 #ifndef SIM_CHECK_FINDINGS_MINIMIZE_H
 #define SIM_CHECK_FINDINGS_MINIMIZE_H
 

@@ -1,6 +1,12 @@
 /* Remedies for those who run a connector and cannot change its code. The host of a SQL table or of a Connect
  * file proposes changes of settings. One is named only after a check with it no longer had the finding, or had
- * it with fewer triggers. */
+ * it with fewer triggers.
+ *
+ * `--remedies` tries known changes for the connector, and its options for retries, flushing and
+ * error handling. Each trial repeats the cells that failed, and then at least 100 seeds. A change
+ * that removes the finding, and brings no other as severe, becomes its `remedy`. If a change
+ * removes only some triggers, later trials keep it. The flag cannot be combined with `--for`,
+ * `--time-limit`, `--seed-from` or `--shard`. */
 #ifndef SIM_CHECK_FINDINGS_REMEDIES_H
 #define SIM_CHECK_FINDINGS_REMEDIES_H
 

@@ -1,4 +1,14 @@
-/* The file of a saved failure: a scenario with its tape, and what it records of the check that saved it. */
+/* The file of a saved failure: a scenario with its tape, and what it records of the check that saved it.
+ *
+ * `check` replays a saved failure with the present flags, contract and conditions, and never
+ * replaces one that still fails. If it passes only because those have changed, the report says what
+ * it needs.
+ *
+ * A failure is saved as soon as it occurs, in a file that ends in `-unshrunk.json`, so it survives
+ * even SIGKILL.
+ *
+ * If the folder is full or read-only, the failure is saved in a temporary folder, which the next
+ * check removes. The status is still 1. */
 #ifndef SIM_CHECK_FINDINGS_SAVED_H
 #define SIM_CHECK_FINDINGS_SAVED_H
 

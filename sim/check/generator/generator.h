@@ -1,5 +1,27 @@
 /* Derives scenarios for one sink from seeds: the general rules, the sink's option table and the rules
- * of its service, with the user's records and fixed options. */
+ * of its service, with the user's records and fixed options.
+ *
+ * - Job: Most runs have up to 60 rows and three subtasks, and recover from a crash. Options, batch
+ *   mode, rescaling, savepoints, region failover, checkpoint timeouts, job ids and clock steps
+ *   vary.
+ * - Pace: Rows can arrive a millisecond apart. If you fix the checkpoint interval, most runs are
+ *   stretched to it.
+ * - Errors: Requests fail singly or in outages of up to 400 calls. With a committer, a third of the
+ *   runs aim at commits.
+ *
+ * The first 100 seeds include each kind of larger run, and later seeds repeat them:
+ *
+ * - a source that idles for up to 6 hours or 100 checkpoints;
+ * - up to 17 subtasks, 300 checkpoints, 4,200 rows between checkpoints, or 600 rows in state at a
+ *   crash;
+ * - an outage of six restarts, 3,000 calls or 20 hours, and one during which input and checkpoints
+ *   go on;
+ * - 46 restarts or cancellations in one process.
+ *
+ * A checkpointed row must be readable after five minutes (`--set budgets.stall`) and four
+ * checkpoint intervals without faults. In a finished job, `close` must return within ten minutes,
+ * and not throw. In a cancelled job, `close` must return within three minutes, unless faults or
+ * open requests explain the delay. */
 #ifndef SIM_CHECK_GENERATOR_GENERATOR_H
 #define SIM_CHECK_GENERATOR_GENERATOR_H
 

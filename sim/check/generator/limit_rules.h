@@ -1,5 +1,17 @@
 /* Some seeds lower a connector's limits of count or size, so that rolling, pipelining and back pressure
- * meet faults in a small run. */
+ * meet faults in a small run.
+ *
+ * A small run rarely fills a batch or rolls a file, so that code would never meet a fault. One
+ * ordinary run in four therefore lowers the options of a SQL connector or a Connect sink that are
+ * named like limits, such as `batch.size` or `buffer-flush.max-rows`. A Java or Python sink
+ * declares its limits as options.
+ *
+ * - `lower_counts`. A batch or file has at most: 3. Work in flight has at most: 4.
+ * - `lower_sizes`. A batch or file has at most: 256 bytes. Work in flight has at most: 16 KiB.
+ *
+ * Retries, timeouts, limits on one record, and all sizes under `--records` stay as they are. If the
+ * sink cannot work with the lower limits, no run uses them, and a pass says so. A finding that
+ * needs them names each, with your own value. `--set lower_sizes=false` switches that kind off. */
 #ifndef SIM_CHECK_GENERATOR_LIMIT_RULES_H
 #define SIM_CHECK_GENERATOR_LIMIT_RULES_H
 

@@ -1,4 +1,22 @@
-/* What `check` varies for a worker, and what it leaves out. */
+/* What `check` varies for a worker, and what it leaves out.
+ *
+ * - A backlog: 12,000 records of a topic arrive at once, or 1,200 for other sources and in real
+ *   time. A worker that writes each message alone gets 30, or ten minutes of work if a message
+ *   takes it over 250 ms.
+ * - Thresholds: If the worker splits a large batch, its first and second part each meet a final, an
+ *   ambiguous and a partial failure. Calls that only the backlog reaches meet their failures too.
+ * - Bad messages: A message is not JSON, is a Kafka tombstone, or has a row that the service
+ *   rejects. Writes fail beside it. That message may be dropped, but its neighbours may not.
+ * - Open transactions: If the worker commits offsets in transactions, one of two instances is
+ *   killed within one, and returns before that times out.
+ * - Offsets: They may have gaps, and exceed 32 bits. The group may have committed earlier ones,
+ *   which compaction has removed.
+ * - The clock: In the checklist, a year ends in UTC three seconds after the first delivery. Seeds
+ *   start at any time. `--set engine.clock_start=12h` fixes the start, counted from 1 January 2026.
+ *
+ * The options of a model, such as `--set model.tombstone_ttl=24h`, apply to the queues and tables
+ * that are created for the worker, though not in the trial run. An option that cannot apply is
+ * refused. */
 #ifndef SIM_CHECK_GENERATOR_WORKER_RULES_H
 #define SIM_CHECK_GENERATOR_WORKER_RULES_H
 

@@ -1,5 +1,10 @@
 /* Finds the number of rows, and then of bytes, at which a sink begins a new request. Each is tested
- * from both sides, in runs without faults. The sink's largest request then meets the service's limit. */
+ * from both sides, in runs without faults. The sink's largest request then meets the service's limit.
+ *
+ * Thresholds. A whole check looks for the number of records, up to 1,280, and the size at which the
+ * sink splits a request. Both sides of each threshold are tested, also with faults. `--set
+ * workload.padding_bytes=N` gives the size of your largest record, or `workload.key_bytes` where a
+ * SQL table's only text column tells its rows apart. */
 #ifndef SIM_CHECK_INPUTS_THRESHOLDS_H
 #define SIM_CHECK_INPUTS_THRESHOLDS_H
 

@@ -1,7 +1,17 @@
 /* Says when a job would use up a quota of BigQuery. No run is long enough to get there.
  *
  * A short and a long run without faults give the use per unit of time, free of what a start costs.
- * A second pair with two subtasks gives the share of each subtask. */
+ * A second pair with two subtasks gives the share of each subtask.
+ *
+ * No run is long enough to use up a daily quota. For a BigQuery sink, `check` therefore measures
+ * how many jobs, table updates and write streams a steady job needs. It projects that to your
+ * checkpoint interval and parallelism, and names the quota that is tightest:
+ *
+ *     with a checkpoint every 10s and 1 subtask, the sink needs 8,640 loads, copies or updates of one table a day, and BigQuery allows 1,500; that runs out after 4h 10m
+ *
+ * If the quota runs out at an interval that you gave, that is the finding `stall/quota`. The
+ * measurement uses one row for each subtask and checkpoint, so a sink that also flushes by size may
+ * need more. Other jobs that share the quota are not counted. */
 #ifndef SIM_CHECK_VERDICT_QUOTAS_H
 #define SIM_CHECK_VERDICT_QUOTAS_H
 

@@ -1,4 +1,44 @@
-/* Recovery windows: how long each kind of delay may last, and what happens then. */
+/* Recovery windows: how long each kind of delay may last, and what happens then.
+ *
+ * --- Method and limits ---
+ *
+ * A job with one subtask meets one delay at its second checkpoint. Downtime and outages are tried
+ * at each step of the commit cycle, and the worst result counts. The delays go past each expiry and
+ * up to 45 days. Each limit is then found by bisection, to within 1 %. The runs of a whole job cost
+ * more, so it meets only downtime, with true clocks: just beyond each expiry of less than 7 days,
+ * and what `--survive` asks for. If its own state expires, it also meets almost 7 days.
+ *
+ * - A long delay is simulated in steps, each of which has only a few checkpoints, retries and
+ *   restarts. A limit is not reported if it disappears with finer steps.
+ * - If long delays take too much CPU time, as with a fixed-rate timer, the window ends at the
+ *   longest delay that was judged. There is no verdict if that is less than `--survive` requires.
+ * - sinkproof cannot look into a sink's state. "Rows are kept" means that there is state which
+ *   could hold them, and that nothing that a writer has staged has expired.
+ * - The measurement leaves out the sources of Flink and Kafka Connect, Spanner's row deletion
+ *   policies, table maintenance and the timeouts of real servers. It also leaves out batch jobs,
+ *   upgrades, and two delays in one run.
+ *
+ * For scenarios, the limits come from formulas instead. On seven sinks in C, the measured limits
+ * are within 0.5 % of those formulas.
+ *
+ * --- Wrong clocks and late requests ---
+ *
+ * A sink that compares the age of a row with an expiry needs a margin. A clock may start a minute
+ * from true time and jump by another minute, so the clock that stamps a row and the one that checks
+ * its age can be four minutes apart. The request that follows can take effect as late as its
+ * deadline.
+ *
+ * `check` tries these worst cases just before and after each expiry. With names that last an hour
+ * and a deadline of 20 s, a sink must stop at an age of less than 55m 40s. A request that carries
+ * no deadline gets the service's: 30 s for Cloud Tasks.
+ *
+ * Harm that only these runs show becomes a further limit of the window, and breaks a declared one.
+ * The other limits are those for true clocks, so a sink may stop up to four minutes earlier than
+ * printed. If your clocks are better or worse, give `--set engine.clock_offset` and `--set
+ * engine.clock_jump`.
+ *
+ * A worker may count the age of a row from the time at which its message was published, and a
+ * connector of Kafka Connect from the timestamp of a record. */
 #ifndef SIM_CHECK_WINDOWS_WINDOWS_H
 #define SIM_CHECK_WINDOWS_WINDOWS_H
 

@@ -2,7 +2,27 @@
  *
  * A worker that then still owes rows is put on notice: the faults end, and spare rows arrive in growing
  * bursts, in case it only waits for its batch to fill. If it is still behind after a grace period, it has
- * stalled. It is restarted only if the user has declared a probe, or to see which offsets it has kept. */
+ * stalled. It is restarted only if the user has declared a probe, or to see which offsets it has kept.
+ *
+ * After the faults have ended, a worker must finish what it finishes without them. Nothing restarts
+ * a process that has not exited. One that keeps exiting at a bad message restarts after a delay
+ * that grows from 10 s to 5 min, as on Kubernetes.
+ *
+ * 1. The worker may keep a message for `budgets.stall`.
+ * 2. Then more messages arrive, enough to fill its batch. The trial run measures batches of up to
+ *    10,000 messages, or 1,200 for most Pub/Sub workers.
+ * 3. It gets 11 more minutes, which outlasts any lease, or `budgets.stall` again if that is longer.
+ *    A program in real time gets 75 s.
+ *
+ * It has stalled if an earlier message is still not stored, or is delivered again and again without
+ * being acknowledged.
+ *
+ * A worker that waits for full batches raises the question `waiting/last-rows`, as long as it
+ * stores later messages. One that acknowledges messages after their deadline, even without faults,
+ * raises `late-acks/without-faults`.
+ *
+ * If a service still has work after the last message, such as a task for next week, the worker
+ * stays up for the time of step 3. The run is judged when the service has finished. */
 #include "sim/core/audit.h"
 #include "sim/core/engine/feed_state.h"
 

@@ -3,7 +3,19 @@
  * Each attempt has an endpoint, but a client in a static field takes one attempt's endpoint to others.
  * So when only some attempts have crashed, a request may come from either side. Serving it could deliver
  * rows that the crash lost, and refusing it could fail a correct sink. Attempts that share a client also
- * share a process, so the crash then takes the others too. That is lawful whoever sent the request. */
+ * share a process, so the crash then takes the others too. That is lawful whoever sent the request.
+ *
+ * --- Shared clients ---
+ *
+ * Each attempt of a subtask gets its own endpoint, by which sinkproof knows whose a request is. You
+ * can still keep one client in a static field or a module variable. A trace may then name the wrong
+ * subtask, and a crash of one subtask takes all that share the client.
+ *
+ * --- Child processes ---
+ *
+ * A process that the sink starts runs in real time, and has the same reach. The check ends if such
+ * a process connects to an endpoint, or lives for more than five seconds. sinkproof can miss a
+ * connection that is given up within about 100 ms. */
 #ifndef SIM_HOSTED_ATTEMPTS_OWNERSHIP_H
 #define SIM_HOSTED_ATTEMPTS_OWNERSHIP_H
 

@@ -1,4 +1,9 @@
-/* Lets the child run, and moves its clock. A round lasts until all its threads are blocked. */
+/* Lets the child run, and moves its clock. A round lasts until all its threads are blocked.
+ *
+ * One thread runs at a time, and the seed picks the next one. A thread can be preempted in the
+ * sink's own code. In Python that can happen before any statement. In Java it can happen before a
+ * write to a field, a `synchronized` block, or a call to `java.util`. Parallel streams run on their
+ * caller's thread. */
 #ifndef SIM_HOSTED_EXCHANGE_ROUNDS_H
 #define SIM_HOSTED_EXCHANGE_ROUNDS_H
 

@@ -1,4 +1,10 @@
-/* The child's wall clock within a run. */
+/* The child's wall clock within a run.
+ *
+ * In some runs the wall clock starts up to a minute ahead of true time or behind it, and it gets
+ * another error at each restart. It can also jump by up to a minute. Runs begin at midnight on New
+ * Year's Day (UTC), so a restart can bring another date. A committer that is not chained to its
+ * writer has a clock with an error of its own. `--set engine.clock_offset=10m` and `--set
+ * engine.clock_jump=10m` change these bounds. */
 #ifndef SIM_HOSTED_EXCHANGE_WALL_CLOCK_H
 #define SIM_HOSTED_EXCHANGE_WALL_CLOCK_H
 

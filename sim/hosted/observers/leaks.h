@@ -2,7 +2,13 @@
  *
  * A pool grows too, but only until it is full. So they are counted at intervals, and judged by
  * their trend. Before each count the host collects garbage, and
- * says how many threads are idle members of a pool. */
+ * says how many threads are idle members of a pool.
+ *
+ * In long runs, sinkproof counts the threads, connections and open files. `no-leak` fails if a
+ * count keeps reaching new highs over 256 checkpoints or 40 restarts, or rises by more than 200 in
+ * 15 restarts. A resource that only your finalizer closes counts as leaked. A pool that is not one
+ * of the JDK's executors must be full after 256 checkpoints or 150 writers. A check also looks for
+ * collections that grow without a bound. */
 #ifndef SIM_HOSTED_OBSERVERS_LEAKS_H
 #define SIM_HOSTED_OBSERVERS_LEAKS_H
 

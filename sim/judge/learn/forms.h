@@ -2,7 +2,17 @@
  *
  * No twin has the same time or random id as the run, so equality cannot judge them. But if `created` always has 13
  * digits and lies within two minutes of the clock, a 0 there is a difference. A few rows may agree by chance, so
- * further twins must confirm the form before a value that breaks it is a finding. */
+ * further twins must confirm the form before a value that breaks it is a finding.
+ *
+ * A masked field, such as a random id or the time of the write, must keep what the runs without
+ * faults have in common: its type, its digits and words, and the format of a time and its distance
+ * from the clock or from the message's time. A random id must keep its length, and stay unique. Any
+ * other wrong value of the usual form passes, such as the wrong size of a batch. If two effects of
+ * a message share a new id, they `must agree`: what is written later must refer to something that
+ * is stored.
+ *
+ * Secrets and side programs are not varied, so a value that comes from them is a constant. A text
+ * such as a line of CSV is compared word by word. Reports and flags have these further fields: */
 #ifndef SIM_JUDGE_LEARN_FORMS_H
 #define SIM_JUDGE_LEARN_FORMS_H
 

@@ -8,7 +8,23 @@
  *   - The program is a Flink job, whose windows and timers group messages.
  *   - The user says so.
  *
- * The second and the third raise a question. */
+ * The second and the third raise a question.
+ *
+ * An effect that many messages of a sample lack without faults is not required of all of them in
+ * these cases:
+ *
+ * - The rows have the sum of all messages.: that total
+ * - Each message alone decides, as with a hash of its id, and at least a third lack it.: It is
+ *   required of the messages that have a row in the twin.
+ * - The program is a Flink job and at least half lack it, or `--ignore @unstored` is given.: The
+ *   rows are compared with the run's own twin, without times, random ids and the message that each
+ *   names. A difference in a job is a question, since no twin has the moments at which its timers
+ *   fired. Under `exactly-once`, two equal rows are duplicates.
+ *
+ * No run can tell a filter from a loss that needs no fault, so in the last two cases the check asks
+ * whether only some messages are meant to arrive. `--ignore @unstored` confirms that, and with
+ * `--compare @unstored` every message must be stored. A worker in real time has only the first
+ * case. */
 #ifndef SIM_JUDGE_LEARN_SELECTION_H
 #define SIM_JUDGE_LEARN_SELECTION_H
 

@@ -3,7 +3,14 @@
  *
  * The process that creates the set starts them all. The processes that it forks inherit their descriptors, borrow
  * them, and give them back when they exit. Two launches share JVMs if their commands and variables are equal, so
- * whatever differs between checks is left out of the command and sent in a line, `load`. */
+ * whatever differs between checks is left out of the command and sent in a line, `load`.
+ *
+ * The Java and SQL checks of one command share their JVMs if they have the same class path,
+ * variables and `--tls`, and are both SQL or have their classes in one package. A check that has
+ * used such a JVM repeats its sampled seeds (`--repeat`) in a new one. If a run differs there, the
+ * whole search begins again in new JVMs. With `--repeat 0`, a check does not use the JVMs of
+ * earlier checks, because no repeat would confirm their runs. Other JVMs are kept only up to 2 GiB
+ * in all, so put checks of one kind together in sinkproof.yaml. */
 #ifndef SIM_PROCESS_CHILD_SPARES_H
 #define SIM_PROCESS_CHILD_SPARES_H
 

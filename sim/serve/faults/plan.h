@@ -6,7 +6,17 @@
  *
  *   plan.c        scripts, counts and the faults that fired
  *   search.c      what a seed or a trial of --explore injects
- *   seeds_0_2.c   what a seed injected in 0.2.0, for the histories of that release */
+ *   seeds_0_2.c   what a seed injected in 0.2.0, for the histories of that release
+ *
+ * - `request_lost`, `answer_lost`: The client gets `UNAVAILABLE` after 100 ms.
+ * - `silent_applied`, `silent_not_applied`: The client gets no response until its deadline, or for
+ *   30 s.
+ * - `outage_past_retries`: The outage lasts for 25 calls or 5 s. In virtual time, it lasts for 200
+ *   calls or 15 minutes.
+ * - `applied_later`: The write is applied after the next different write, within 10 minutes.
+ * - `applied_after_restart`: The write is applied after the next different write that follows a
+ *   pause of 1 s or a call that is not a write.
+ * - `applied_at_end`: The write is applied at the end of the run or at `heal`, within 10 minutes. */
 #ifndef SIM_SERVE_FAULTS_PLAN_H
 #define SIM_SERVE_FAULTS_PLAN_H
 

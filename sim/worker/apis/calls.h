@@ -1,5 +1,17 @@
 /* Carries each HTTP or gRPC call of a process to an API through the relay, as a connection with one
- * request. So it has the relay's faults, and a history keeps it. */
+ * request. So it has the relay's faults, and a history keeps it.
+ *
+ * A call meets the faults of the relay, in virtual and in real time. They include errors before and
+ * after the effect, 429 with `Retry-After`, and a lost, cut or slow response. In virtual time, a
+ * connection can also be refused, and a look-up can take 75 s. A request with a bad message gets
+ * status 400 as a whole. A GraphQL call can get status 200 with `errors`, before or after its
+ * effect. A gRPC client gets the corresponding status codes, and also UNKNOWN, ABORTED, CANCELLED
+ * and DATA_LOSS.
+ *
+ * The table of a row is the host and the path, with `{id}` for each segment that looks like an id.
+ * In its name, slashes become underscores. A row has the fields of a JSON, form or multipart body,
+ * or else the body as `body`. It also has the query, a path with an id, and each header that has a
+ * message's number. The fields of a protobuf message go by their numbers. */
 #ifndef SIM_WORKER_APIS_CALLS_H
 #define SIM_WORKER_APIS_CALLS_H
 

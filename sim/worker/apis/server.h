@@ -8,7 +8,13 @@
  * The rules of keys are Stripe's (https://docs.stripe.com/api/idempotent_requests): a repeat gets the first
  * response, and the same key with other parameters is an error. Unless --setup names the key, the user is asked
  * whether the API respects it, as soon as it has stopped a repeat. What else the API would check, and how it
- * reports single items of a batch, only a program of the user's can say (responder.h). */
+ * reports single items of a batch, only a program of the user's can say (responder.h).
+ *
+ * - No name server is served. A client that asks one itself, and not through the C library, finds
+ *   no host. aiohttp is made to use the C library, even if aiodns is installed.
+ * - A client that has its trusted certificates built in, and not in a file, refuses sinkproof's.
+ * - UDP datagrams are dropped without a question. So are connections to `/dev/log`, and to the
+ *   usual ports of OpenTelemetry, Zipkin and Datadog's agent. */
 #ifndef SIM_WORKER_APIS_SERVER_H
 #define SIM_WORKER_APIS_SERVER_H
 

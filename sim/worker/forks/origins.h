@@ -9,7 +9,39 @@
  * namespaces of one instance, where that instance's folder lies over the origin's.
  *
  * The process that owns the origins makes the trial runs, and confirms what the others find, so its
- * attempts are cold. Those of the processes that it forks after a rehearsal are not. */
+ * attempts are cold. Those of the processes that it forks after a rehearsal are not.
+ *
+ * --- What runs share ---
+ *
+ * Each attempt is a new process. To start it cheaply, sinkproof loads the libraries once, and forks
+ * each attempt from there. `SINKPROOF_NO_FORK=1` runs the whole command in each attempt, and
+ * `SINKPROOF_NO_START_CACHE=1` keeps later runs from using what the first one loaded.
+ *
+ * --- Python workers ---
+ *
+ * Attempts share well-known libraries, and the installed packages whose import had no side effect
+ * in the first run, such as a thread, a connection or a random value. Your own code is never
+ * shared.
+ *
+ * sinkproof does not notice a random value or a time that native code takes for itself, or a patch
+ * that your code applies before an import, except those of gevent, eventlet and ddtrace. Use
+ * `SINKPROOF_NO_FORK=1` for such a worker.
+ *
+ * --- JVM workers ---
+ *
+ * Attempts share the loaded classes of the JDK and your libraries, but no library's static state.
+ * Such attempts are called cold.
+ *
+ * Each attempt starts a new JVM instead, at about twice the cost, in these cases:
+ *
+ * - A script starts `java`.
+ * - The command has another agent, its own system class loader, an `@` file of arguments, or flags
+ *   for class data sharing.
+ * - The JVM has writable shared memory, as with ZGC.
+ * - The processor is not x86-64, or the kernel lacks `PR_GET_TID_ADDRESS`.
+ *
+ * Folders on the class path may then be searched last, unless one of their files also exists in
+ * another entry. */
 #ifndef SIM_WORKER_FORKS_ORIGINS_H
 #define SIM_WORKER_FORKS_ORIGINS_H
 

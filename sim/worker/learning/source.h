@@ -1,4 +1,30 @@
-/* Which subscriptions or topics get a worker's messages, and how the worker takes them. */
+/* Which subscriptions or topics get a worker's messages, and how the worker takes them.
+ *
+ * --- The source ---
+ *
+ * If the worker reads several sources and the samples name none, `--source` chooses one for all.
+ * The repartition and changelog topics of Kafka Streams are fed only if you name them. If the
+ * worker also commits offsets of another topic, it may pass its messages on through that one. A
+ * commit of the source then counts only when such topics have no records left. A record that the
+ * worker publishes to its own source again is delivered again, and is lost only when every copy is
+ * committed.
+ *
+ * A worker that acknowledges nothing in the trial run gets no verdict, since it could lose nothing.
+ *
+ * --- Workers that keep their own offsets ---
+ *
+ * A Kafka consumer may keep its offsets in the destination, or in files. Such files need a
+ * `--volume`. Each run then ends with a restart, and every message before the offset at which a new
+ * process begins must be stored.
+ *
+ * A consumer that assigns its own partitions, without a group, runs as one instance. `--without
+ * one-instance` adds a second one.
+ *
+ * --- Jobs that drain their source and exit ---
+ *
+ * A job is started again until it has taken all messages. After a start that achieves nothing, the
+ * next comes later, by up to five minutes or when the next messages arrive. If the job reads a
+ * topic only up to the end that it finds there, the first messages are published before it looks. */
 #ifndef SIM_WORKER_LEARNING_SOURCE_H
 #define SIM_WORKER_LEARNING_SOURCE_H
 

@@ -6,7 +6,13 @@
  * is compatible. Other subjects may exist in production, so they take any schema, even by a look-up. An id follows from
  * its schema, so the order in which a run registers them changes no message.
  *
- * Not modelled: the compatibility of Protobuf and JSON schemas, references between schemas, contexts, deletion, modes and authentication. */
+ * Not modelled: the compatibility of Protobuf and JSON schemas, references between schemas, contexts, deletion, modes and authentication.
+ *
+ * A subject of `--setup` is taken to be complete. Looking up an Avro schema of another shape there
+ * gives 404, and registering one that is incompatible gives 409. The level is `BACKWARD`, unless
+ * the key `compatibility` beside `subjects` names another of Confluent's. Other subjects may exist
+ * in production, so they take any schema, even by a look-up. So do subjects with Protobuf or JSON
+ * schemas. */
 #ifndef SIM_WORKER_SURROUNDINGS_SCHEMA_REGISTRY_H
 #define SIM_WORKER_SURROUNDINGS_SCHEMA_REGISTRY_H
 
