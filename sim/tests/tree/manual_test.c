@@ -64,11 +64,11 @@ static void the_manual_is_short(void **state)
     struct workshop *workshop = *state;
     workshop_must(workshop, "\"$ROOT/tools/docs/length\" \"$ROOT\"", 0);
     workshop_must(workshop,
-                  "mkdir -p docs/tutorials docs/advanced && seq 750 >README.md && seq 29250 | tee"
-                  " docs/tutorials/a.md >docs/advanced/b.md && \"$ROOT/tools/docs/length\" .",
+                  "mkdir -p docs/advanced && seq 750 >README.md && seq 46750 | tee"
+                  " docs/changelog.md >docs/advanced/b.md && \"$ROOT/tools/docs/length\" .",
                   0);
     workshop_must(workshop, "echo more >>README.md && \"$ROOT/tools/docs/length\" .", 1);
-    workshop_says(workshop, "README.md: 751 words, over 750\nthe users' pages: 30,001 words, over");
+    workshop_says(workshop, "README.md: 751 words, over 750\nthe manual: 47,501 words, over");
 }
 
 static void sources_cite_only_pages_that_exist(void **state)
@@ -81,11 +81,11 @@ static void sources_cite_only_pages_that_exist(void **state)
         0);
 }
 
-/* The others need packages or clang. `make readme` runs them all, from the wheel. */
+/* The others need packages. `make readme` runs them all, from the wheel. */
 static void the_commands_of_the_readme_work(void **state)
 {
     struct workshop *workshop = install(state);
-    workshop_must(workshop, "sed -n '/^..Print the/,/^..Fuzz/p' \"$ROOT/README.md\" >part.md", 0);
+    workshop_must(workshop, "sed -n '/^## Gate/,/^## Fuzz/p' \"$ROOT/README.md\" >part.md", 0);
     assert_true(run_page(workshop, path_in(workshop, "part.md")) >= 2);
 }
 
