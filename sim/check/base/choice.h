@@ -3,10 +3,10 @@
  * The checks of one connector share most of their code. So if several Java, SQL or Connect checks
  * or whole jobs can reach a changed class, each begins with its first seeds on the new build alone:
  *
- * - run neither a changed class nor a class that uses one: ends after four seeds
- * - pass, and run only lines of the changed files that earlier checks have searched: ends after 32
- *   seeds, or after up to 100 of its own `seeds`
- * - fail, or run another line of a changed file: takes steps 3 and 4
+ * - If they run neither a changed class nor a class that uses one, it ends after four seeds.
+ * - If they pass, and run only lines of the changed files that earlier checks have searched, it ends
+ *   after 32 seeds, or after up to 100 of its own `seeds`.
+ * - If they fail, open a changed file or run another line of one, it makes its whole search.
  *
  * The checks run in the order of sinkproof.yaml, so put the broadest first. One without the
  * checklist does not count as a search. An accepted finding counts as a failure only if a changed

@@ -3,12 +3,12 @@
  * If a condition of a Java, SQL or Connect sink gains an operand, one check must take all its
  * branches. The same holds in the base for a condition that loses one.
  *
- * If the base's first seeds do not reach such a line, the base also runs the checklist and 100
+ * If the base's first seeds do not reach a removed line, the base also runs the checklist and 100
  * seeds, until it has reached them all. It does not search for a check of a JVM sink that never
  * entered a changed method.
  *
- * If one occurs in five runs or more, the base makes the same search. The count must grow by more
- * than twice the square root of both counts' sum, as from 0 to 5 or from 20 to 35.
+ * If an accepted finding occurs in five runs or more, the base makes the same search. Its count must
+ * grow by more than twice the square root of both counts' sum, as from 0 to 5 or from 20 to 35.
  *
  * If the base refused checkpoints in `AT_LEAST_ONCE` mode and the new build does not, the check
  * runs with them. If the base stores the sample rows and the new build rejects them all, that is a
