@@ -12,7 +12,7 @@
  * is stored.
  *
  * Secrets and side programs are not varied, so a value that comes from them is a constant. A text
- * such as a line of CSV is compared word by word. Reports and flags have these further fields: */
+ * such as a line of CSV is compared word by word. */
 #ifndef SIM_JUDGE_LEARN_FORMS_H
 #define SIM_JUDGE_LEARN_FORMS_H
 

@@ -13,10 +13,10 @@
  * An effect that many messages of a sample lack without faults is not required of all of them in
  * these cases:
  *
- * - The rows have the sum of all messages.: that total
- * - Each message alone decides, as with a hash of its id, and at least a third lack it.: It is
+ * - The rows have the sum of all messages. That total is then required.
+ * - Each message alone decides, as with a hash of its id, and at least a third lack it. It is
  *   required of the messages that have a row in the twin.
- * - The program is a Flink job and at least half lack it, or `--ignore @unstored` is given.: The
+ * - The program is a Flink job and at least half lack it, or `--ignore @unstored` is given. The
  *   rows are compared with the run's own twin, without times, random ids and the message that each
  *   names. A difference in a job is a question, since no twin has the moments at which its timers
  *   fired. Under `exactly-once`, two equal rows are duplicates.
