@@ -182,6 +182,22 @@ static void stand_in(struct hosted_operator *op, const struct sink_event *event)
     }
 }
 
+/* Whether a checkpoint has just timed out after a long silence. That can be a hang before the faults end, too. */
+static bool has_stood_still(const struct world *world)
+{
+    const nanos now = world_now(world);
+    bool has_timed_out = false;
+    for (uint32_t at = world->journal->count; at > 0; at--) {
+        const struct journal_entry *entry = journal_at(world->journal, at - 1);
+        if (entry->time < now) {
+            return has_timed_out && now - entry->time >= 60 * NANOS_PER_S;
+        }
+        has_timed_out |=
+            entry->kind == HOST_CHECKPOINT_ABORTED && entry->code == ABORT_CAUSE_TIMEOUT;
+    }
+    return false;
+}
+
 void sink_calls_tell(struct hosted_operator *op, const struct sink_event *event)
 {
     const uint8_t kind = event->kind;
@@ -206,8 +222,8 @@ void sink_calls_tell(struct hosted_operator *op, const struct sink_event *event)
         commit(op, event);
     } else if (kind == SINK_EVENT_CLOSE) {
         const struct world *world = op->hosted->run.world;
-        if (op->run.call != CALL_NONE && world->fault->healed &&
-            world_now(world) > op->run.called_at) {
+        if (op->run.call != CALL_NONE && world_now(world) > op->run.called_at &&
+            (world->fault->healed || has_stood_still(world))) {
             stacks_ask(op->hosted); /* a checkpoint may have timed out over a hang */
         }
         commands_call(
