@@ -140,9 +140,7 @@ static struct judge_refusal refusal_of(const struct reference *reference)
     }
     if (!is_judged) {
         const struct reference_output *output = reference->outputs;
-        while (output != NULL && output->is_ignored && output->next != NULL) {
-            output = output->next;
-        }
+        SKIP_WHILE(output, output->is_ignored && output->next != NULL);
         return (struct judge_refusal){
             text_format(reference->pool,
                         "what it wrote to %s has the unique value of no row, and is no sum or "

@@ -201,10 +201,9 @@ static bool classify(struct audit *audit, struct journal_entry *entry)
         monitor_site_of(monitor->world, entry->service, entry->resource);
     const struct bytes output = outputs_container_of(site.resource);
     const struct stored_row *row = tracker->state.rows[entry->record];
-    while (row != NULL && (row->version->form != site.form ||
-                           !bytes_equal(bytes_of_text(row->version->output), output))) {
-        row = row->next;
-    }
+    SKIP_WHILE(row,
+               row->version->form != site.form ||
+                   !bytes_equal(bytes_of_text(row->version->output), output));
     if (row == NULL) { /* it has no marker, or is in an open transaction */
         entry->value = entry->record == 0 ? 0 : entry->value;
         return entry->request != 0 || entry->record == 0;

@@ -22,9 +22,7 @@ struct lister {
 static struct difference *
 add_as(struct lister *lister, struct difference difference, enum difference_kind kind)
 {
-    struct difference *added = *lister->end =
-        text_memory(&lister->tracker->run->pool, 1, sizeof(*added));
-    *added = difference;
+    struct difference *added = *lister->end = POOL_COPY(&lister->tracker->run->pool, difference);
     added->kind = kind;
     lister->end = &added->next;
     return added;
@@ -560,9 +558,7 @@ static void list_unrecovered(struct lister *lister)
     }
     for (uint32_t i = 0; i < lister->reference->sample_count; i++) {
         const struct stored_row *row = tracker->state.rows[last[i]];
-        while (row != NULL && row->placement != PLACEMENT_DEAD_LETTER) {
-            row = row->next;
-        }
+        SKIP_WHILE(row, row->placement != PLACEMENT_DEAD_LETTER);
         if (row != NULL && tracker->messages[last[i]].is_diverted) {
             (void)add_row(lister, DIFFERENCE_UNRECOVERED, row);
         }

@@ -10,23 +10,22 @@ struct current_row {
 
 struct tracker *tracker_create(const struct reference *reference, struct observed_run *run)
 {
-    struct tracker *tracker = text_memory(&run->pool, 1, sizeof(*tracker));
-    *tracker = (struct tracker){
+    const struct tracker tracker = {
         .reference = reference,
         .run = run,
         .state = final_state_begin(run),
         .is_stale = true,
         .messages =
-            text_memory(&run->pool, (size_t)run->message_count + 1, sizeof(*tracker->messages)),
+            text_memory(&run->pool, (size_t)run->message_count + 1, sizeof(*tracker.messages)),
         .repeats = text_memory(&run->pool, reference->kind_count, sizeof(struct stored_row *)),
         .readings =
-            text_memory(&run->pool, reference->totals->measure_count, sizeof(*tracker->readings)),
+            text_memory(&run->pool, reference->totals->measure_count, sizeof(*tracker.readings)),
         .verdicts =
-            text_memory(&run->pool, reference->totals->measure_count, sizeof(*tracker->verdicts)),
+            text_memory(&run->pool, reference->totals->measure_count, sizeof(*tracker.verdicts)),
         .tally = {.reference = reference, .run = run},
         .current_rows = pool_index_create(&run->pool),
     };
-    return tracker;
+    return POOL_COPY(&run->pool, tracker);
 }
 
 static const struct reference_sample *sample_of(const struct tracker *tracker, record_id record)

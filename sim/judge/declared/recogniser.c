@@ -2,7 +2,6 @@
 
 #include "models/values/json_span.h"
 #include "scenarios/read/contracts/rows.h"
-#include "scenarios/read/load/json_rows.h"
 #include "scenarios/read/records/fields.h"
 #include "scenarios/read/records/key_index.h"
 #include "scenarios/read/records/row_key.h"
@@ -207,20 +206,14 @@ struct outcome {
     bool is_foreign;         /* that row */
 };
 
-static bool has_printed_struct(struct bytes value)
-{
-    while (value.size > 0 && !words_skip(&value, "Struct{")) {
-        value = (struct bytes){value.data + 1, value.size - 1};
-    }
-    return value.size > 0;
-}
-
 static const char *advise(struct text_pool *scratch,
                           const struct stored_record *whole,
                           const char *problem,
                           bool needs_no_decoder)
 {
-    const bool is_struct = has_printed_struct(whole->value);
+    const bool is_struct =
+        words_find(whole->value, BYTES_LITERAL("Struct{"), 0) + strlen("Struct{") <
+        whole->value.size;
     return text_format(
         scratch,
         "cannot judge %s%s",
@@ -396,9 +389,8 @@ static struct field_names without_timestamp(struct text_pool *scratch, struct fi
 }
 
 /* For traces, which offer any part of a request and must not run the user's code. */
-static record_id identify(void *context, struct bytes value, uint64_t digest)
+static record_id identify(void *context, struct bytes value, uint64_t)
 {
-    (void)digest;
     struct text_pool scratch = {0};
     /* A request to Kafka has the timestamps apart from its records. */
     struct recogniser recogniser = *(const struct recogniser *)context;

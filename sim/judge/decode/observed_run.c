@@ -227,18 +227,9 @@ static struct bytes name_within(struct text_pool *pool, struct change_site site)
     return (struct bytes){(const uint8_t *)text_copy(pool, name), name.size};
 }
 
-static struct bytes folder_of(struct bytes name)
-{
-    while (name.size > 0 && name.data[name.size - 1] != '/') {
-        name.size--;
-    }
-    return name;
-}
-
 static struct stored_version *append(struct observed_run *run, const struct stored_version *made)
 {
-    struct stored_version *version = text_memory(&run->pool, 1, sizeof(*version));
-    *version = *made;
+    struct stored_version *version = POOL_COPY(&run->pool, *made);
     *(run->last_or_null == NULL ? &run->first_or_null : &run->last_or_null->next) = version;
     run->last_or_null = version;
     return version;
@@ -254,8 +245,10 @@ make_version(struct observed_run *run, struct change_site site, const struct aud
                                  "",
                                  change->qualifier,
                                  change->attributes};
-    struct bytes folder =
-        site.form->store == STORE_BUCKET ? folder_of(source.name) : (struct bytes){0};
+    struct bytes folder = site.form->store == STORE_BUCKET ? source.name : (struct bytes){0};
+    while (folder.size > 0 && folder.data[folder.size - 1] != '/') {
+        folder.size--;
+    }
     if (source.opened->stored.kind == STORED_CELL) {
         folder = change->family;
         source.column = text_format(

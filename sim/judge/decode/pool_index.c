@@ -16,11 +16,8 @@ static void *take(void *pool, size_t size)
     return text_memory(pool, size, 1);
 }
 
-static void leave(void *pool, void *memory, size_t size)
+static void leave(void *, void *, size_t)
 {
-    (void)pool;
-    (void)memory;
-    (void)size;
 }
 
 struct pool_index *pool_index_create(struct text_pool *pool)

@@ -17,4 +17,16 @@ void *pool_index_at(struct pool_index *index, struct bytes key, size_t size);
 /* A number as a key. */
 #define POOL_KEY(number) ((struct bytes){(const uint8_t *)&(uint64_t){(number)}, sizeof(uint64_t)})
 
+/* A copy of a variable, which lives in the pool. */
+#define POOL_COPY(pool, variable)                                                                  \
+    memcpy(text_memory(pool, 1, sizeof(variable)), &(variable), sizeof(variable))
+
+/* Move along a list to the first item that fails the condition, or to NULL. */
+#define SKIP_WHILE(at, condition)                                                                  \
+    do {                                                                                           \
+        while ((at) != NULL && (condition)) {                                                      \
+            (at) = (at)->next;                                                                     \
+        }                                                                                          \
+    } while (0)
+
 #endif

@@ -43,19 +43,15 @@ static void add_records(const struct source_log *log, struct bytes row, struct b
     text_pool_fini(&scratch);
 }
 
-static void add_rows(const struct source_log *log, struct payload payload, struct buffer *found)
-{
-    for (uint32_t i = 0; payload.kind == PAYLOAD_ROWS && i < payload.rows.count; i++) {
-        add_records(log, payload.rows.items[i], found);
-    }
-}
-
 struct model_content
 worker_reading_content(struct world *world, const struct opened *value, uint64_t digest)
 {
     const struct source_log *log = world->reading_or_null->rules->context;
     struct buffer found = {0};
-    add_rows(log, value->payload, &found);
+    for (uint32_t i = 0; value->payload.kind == PAYLOAD_ROWS && i < value->payload.rows.count;
+         i++) {
+        add_records(log, value->payload.rows.items[i], &found);
+    }
     if (found.size == 0) {
         add_records(log, value->value, &found);
     }

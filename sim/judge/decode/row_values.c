@@ -291,18 +291,6 @@ static void add_payload(struct splitter *splitter, const struct opened *opened)
     }
 }
 
-static void add_stored_item(struct splitter *splitter, const struct stored_item *item)
-{
-    if (item->encoding == STORED_JSON) {
-        add_json(splitter, item->name, span_parse(item->text), 0);
-    } else {
-        add_field(splitter,
-                  item->name,
-                  item->encoding == STORED_WRAPPED ? decoded(splitter->pool, item->text)
-                                                   : item->text);
-    }
-}
-
 static struct decoded_rows finish(struct splitter *splitter, struct bytes whole)
 {
     const uint32_t count = BUFFER_COUNT(&splitter->rows, struct row_values);
@@ -340,7 +328,13 @@ struct decoded_rows rows_of_stored(struct text_pool *pool, const struct rows_sou
         splitter.keeps_whole = false;
     }
     for (uint32_t i = 0; i < opened->stored.item_count; i++) {
-        add_stored_item(&splitter, &opened->stored.items[i]);
+        const struct stored_item item = opened->stored.items[i];
+        if (item.encoding == STORED_JSON) {
+            add_json(&splitter, item.name, span_parse(item.text), 0);
+        } else {
+            const bool is_wrapped = item.encoding == STORED_WRAPPED;
+            add_field(&splitter, item.name, is_wrapped ? decoded(pool, item.text) : item.text);
+        }
     }
     switch (opened->stored.kind) {
     case STORED_NOTHING:

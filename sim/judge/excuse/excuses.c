@@ -2,7 +2,6 @@
 
 #include "sim/judge/decode/names.h"
 #include "sim/judge/learn/forms.h"
-#include "sim/judge/learn/links.h"
 #include "sim/judge/learn/unmarked.h"
 #include "sim/os/rule_log.h"
 

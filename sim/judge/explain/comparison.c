@@ -14,9 +14,7 @@ static bool is_open(const struct twin_tests *tests,
     const struct tracker *tracker = tests->tracker;
     const struct twins *twins = tests->twins_or_null;
     const char *id = question_id(&tracker->run->pool, wording_ask(tracker, difference, outcome).id);
-    while (asked != NULL && strcmp(asked->id, id) != 0) {
-        asked = asked->next;
-    }
+    SKIP_WHILE(asked, strcmp(asked->id, id) != 0);
     return asked == NULL &&
            (twins == NULL || twins->is_open(twins->context, id, difference->stored->record));
 }

@@ -28,15 +28,6 @@ void key_rules_judge_order(struct violations to)
     }
 }
 
-/* Only the user knows whether the readers of a log rely on the order that it has without faults. */
-static void ask_about_order(struct violations to, const struct write_kind *kind)
-{
-    const struct disorder disorder = key_order_find_disorder(&to.tracker->state, kind);
-    if (disorder.late_or_null != NULL) {
-        violations_ask(to, wording_ask_order(to.tracker, disorder.late_or_null, disorder.later));
-    }
-}
-
 /* A log, and a table with a row for each message, keep every version, so none of them is stale. */
 static void
 judge_stale(struct violations to, const struct stored_row *current, const struct stored_row *newest)
@@ -98,9 +89,13 @@ void key_rules_judge_latest(struct violations to)
             judge_latest(to, id, kind);
         }
     }
+    /* Only the user knows whether the readers of a log rely on the order that it has without faults. */
     for (auto kind = to.tracker->reference->kinds; kind != NULL; kind = kind->next) {
-        if (kind->keeps_order && !to.tracker->reference->flags.requires_order) {
-            ask_about_order(to, kind);
+        const bool is_open = kind->keeps_order && !to.tracker->reference->flags.requires_order;
+        auto at =
+            is_open ? key_order_find_disorder(&to.tracker->state, kind) : (struct disorder){0};
+        if (at.late_or_null != NULL) {
+            violations_ask(to, wording_ask_order(to.tracker, at.late_or_null, at.later));
         }
     }
 }

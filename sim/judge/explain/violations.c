@@ -3,7 +3,6 @@
 #include "sim/os/words.h"
 
 #include <stdarg.h>
-#include <stdio.h>
 
 #define SHOWN_SIZE 28u /* of a value; a finding's message is short */
 
@@ -93,9 +92,7 @@ describe(struct violations to, record_id record, const struct expected_write *wr
                                    violations_text(to, kind->column));
     const struct expected_write *other =
         to.tracker->reference->samples[to.tracker->run->messages[record].sample].writes;
-    while (other != NULL && (other == write || other->kind != kind)) {
-        other = other->next;
-    }
+    SKIP_WHILE(other, other == write || other->kind != kind);
     for (uint32_t i = 0; other != NULL && i < write->field_count; i++) {
         if (!field_varies(write->rules[i]) && !write_agrees(write, i, write_values(other))) {
             return text_format(violations_pool(to),

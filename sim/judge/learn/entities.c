@@ -39,9 +39,7 @@ static bool is_in_place(const struct signature *signature, const struct stored_r
 
 static bool is_among(const struct earlier_text *list, struct bytes text)
 {
-    while (list != NULL && !bytes_equal(list->text, text)) {
-        list = list->next;
-    }
+    SKIP_WHILE(list, !bytes_equal(list->text, text));
     return list != NULL;
 }
 
@@ -65,9 +63,7 @@ record_id entities_author(const struct reference *reference,
                                 message->first_delivered_at <= row->version->written_at;
         const struct signature *signature =
             is_at_hand ? reference->samples[message->sample].signatures : NULL;
-        while (signature != NULL && !is_signed(signature, row)) {
-            signature = signature->next;
-        }
+        SKIP_WHILE(signature, !is_signed(signature, row));
         author = signature != NULL ? id : author;
     }
     return author;
@@ -111,9 +107,7 @@ static uint32_t count_signed(const struct groups *groups,
     uint32_t count = 0;
     for (uint32_t i = 0; i < BUFFER_COUNT(group, record_id); i++) {
         const struct stored_row *row = groups->rows[at(group, i)];
-        while (row != NULL && !is_signed(signature, row)) {
-            row = row->next;
-        }
+        SKIP_WHILE(row, !is_signed(signature, row));
         count += row != NULL;
     }
     return count;
@@ -169,8 +163,7 @@ static bool add_if_telling(const struct groups *groups, uint32_t sample, struct 
     signature.next = reference->samples[sample].signatures;
     signature.location_pattern =
         text_copy(reference->pool, bytes_of_text(signature.location_pattern));
-    reference->samples[sample].signatures =
-        memcpy(text_memory(reference->pool, 1, sizeof(signature)), &signature, sizeof(signature));
+    reference->samples[sample].signatures = POOL_COPY(reference->pool, signature);
     return true;
 }
 

@@ -4,7 +4,10 @@
 #include "sim/judge/learn/entities.h"
 
 #include "scenarios/read/workers/markers.h"
+#include "sim/judge/compare/tracker.h"
+#include "sim/judge/learn/locations.h"
 #include "sim/judge/learn/trials.h"
+#include "sim/judge/learn/unmarked.h"
 #include "sim/os/words.h"
 #include "sinks/base/test.h"
 
@@ -135,6 +138,52 @@ static void a_later_write_must_keep_what_its_entity_had(void **)
     observed_destroy(rig.run);
 }
 
+static void an_entity_waits_only_for_its_own_messages(void **)
+{
+    struct observed_message messages[] = {
+        {}, {.key = 1, .is_released = true}, {.key = 2}, {.key = 1, .subject = 1}};
+    struct tracked_message tracked[ARRAY_COUNT(messages)] = {[1] = {.is_complete = true}};
+    const struct tracker tracker = {.run = &(struct observed_run){.messages = messages},
+                                    .messages = tracked};
+    assert_true(tracker_is_entity_settled(&tracker, 3));
+    messages[2].key = 1;
+    assert_false(tracker_is_entity_settled(&tracker, 3));
+}
+
+static void another_column_is_another_place(void **)
+{
+    const struct stored_version one = {.location_pattern = "shop/f", .column = "f:a"};
+    const struct stored_version other = {.location_pattern = "shop/f", .column = "f:b"};
+    assert_true(version_is_beside(&one, &one));
+    assert_false(version_is_beside(&one, &other));
+}
+
+static void a_sibling_has_a_name_between_prefix_and_suffix(void **)
+{
+    const struct write_location location = {.prefix_or_null = "shop/", .suffix = "/in"};
+    assert_true(
+        locations_is_sibling(&location, &(struct stored_version){.location_pattern = "shop/a/in"}));
+    assert_false(
+        locations_is_sibling(&location, &(struct stored_version){.location_pattern = "shop//in"}));
+    assert_false(locations_is_sibling(&location,
+                                      &(struct stored_version){.location_pattern = "shop/a/out"}));
+}
+
+static void a_row_without_its_identity_is_about_no_message(void **)
+{
+    struct text_pool pool = {0};
+    const struct row_values message = row_of_message(&pool, BYTES_LITERAL("{\"shop\": \"north\"}"));
+    struct unmarked_field field = {.id = message.fields[0].id, .is_identity = true};
+    const struct unmarked_place place = {.fields = &field};
+    assert_true(unmarked_is_about(&place, &(struct stored_row){.values = message}, message));
+    assert_false(unmarked_is_about(&place, &(struct stored_row){0}, message));
+    text_pool_fini(&pool);
+}
+
 TEST_MAIN(entities,
+          TEST(an_entity_waits_only_for_its_own_messages),
+          TEST(another_column_is_another_place),
+          TEST(a_sibling_has_a_name_between_prefix_and_suffix),
+          TEST(a_row_without_its_identity_is_about_no_message),
           TEST(a_follower_owns_the_rows_that_only_it_brings_about),
           TEST(a_later_write_must_keep_what_its_entity_had))

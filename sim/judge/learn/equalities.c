@@ -25,9 +25,7 @@ bool equalities_hold_within(const struct equality *equality, const struct stored
 static const struct stored_row *next_live(const struct stored_row *row,
                                           const struct expected_write *write)
 {
-    while (row != NULL && (row->expected_or_null != write || row->version->is_gone)) {
-        row = row->next;
-    }
+    SKIP_WHILE(row, row->expected_or_null != write || row->version->is_gone);
     return row;
 }
 
@@ -127,8 +125,8 @@ static struct equality_evidence evidence_of(const struct equality *equality,
             if (value == NULL || holder == NULL) {
                 continue;
             }
-            evidence.is_broken = !holds(equality, value, holder);
-            if (evidence.is_broken) {
+            if (!holds(equality, value, holder)) {
+                evidence.is_broken = true;
                 break;
             }
             const struct bytes text = row_text(value->values, equality->value.field->id, 0);
@@ -219,8 +217,7 @@ static void find_equal_fields(struct reference *reference,
                 !is_itself && write->fields[i].word == 0 && may_have_equal(reference, write, i);
             if (may_hold && !is_known(sample->equalities, &equality) &&
                 settle(&equality, evidence_of(&equality, states))) {
-                sample->equalities = memcpy(
-                    text_memory(reference->pool, 1, sizeof(equality)), &equality, sizeof(equality));
+                sample->equalities = POOL_COPY(reference->pool, equality);
             }
         }
     }

@@ -2,11 +2,14 @@
 
 #include "sim/judge/learn/locations.h"
 
-static void add_unmarked(struct final_state *state, struct stored_row row)
+static struct stored_row *add_unmarked(struct final_state *state,
+                                       const struct stored_version *version,
+                                       uint32_t index,
+                                       struct row_values values)
 {
-    row.next = state->unmarked;
-    state->unmarked = text_memory(&state->run->pool, 1, sizeof(row));
-    *state->unmarked = row;
+    const struct stored_row row = {
+        .next = state->unmarked, .version = version, .row_index = index, .values = values};
+    return state->unmarked = POOL_COPY(&state->run->pool, row);
 }
 
 void final_state_add(struct final_state *state,
@@ -18,11 +21,7 @@ void final_state_add(struct final_state *state,
     state->rows[row->record] = row;
     if (row->expected_or_null != NULL &&
         row->expected_or_null->selection == SELECTION_OF_EXAMPLES) {
-        add_unmarked(state,
-                     (struct stored_row){.version = row->version,
-                                         .row_index = row->row_index,
-                                         .values = row->values,
-                                         .is_example = true});
+        add_unmarked(state, row->version, row->row_index, row->values)->is_example = true;
     }
 }
 
@@ -31,10 +30,7 @@ void final_state_add_unmarked(struct final_state *state,
                               uint32_t row_index)
 {
     if (version->request != 0 && !version->is_hidden) {
-        add_unmarked(state,
-                     (struct stored_row){.version = version,
-                                         .row_index = row_index,
-                                         .values = version->rows.items[row_index]});
+        (void)add_unmarked(state, version, row_index, version->rows.items[row_index]);
     }
 }
 
@@ -51,22 +47,21 @@ struct final_state *final_state_read(const struct reference *reference,
         return NULL;
     }
     struct observed_run *run = run_or_null;
-    struct final_state *state = text_memory(&run->pool, 1, sizeof(*state));
-    *state = final_state_begin(run);
+    struct final_state state = final_state_begin(run);
     for (auto version = run->first_or_null; version != NULL; version = version->next) {
         for (uint32_t i = 0; i < version->rows.count; i++) {
             struct stored_row *rest = reference_trace(reference, run, version, i);
             if (rest == NULL) {
-                final_state_add_unmarked(state, version, i);
+                final_state_add_unmarked(&state, version, i);
             }
             while (rest != NULL) {
                 struct stored_row *row = rest;
                 rest = row->next;
-                final_state_add(state, reference, row);
+                final_state_add(&state, reference, row);
             }
         }
     }
-    return state;
+    return POOL_COPY(&run->pool, state);
 }
 
 const struct stored_row *final_state_row(const struct final_state *state,
@@ -74,9 +69,7 @@ const struct stored_row *final_state_row(const struct final_state *state,
                                          const struct expected_write *write)
 {
     const struct stored_row *row = record <= state->run->message_count ? state->rows[record] : NULL;
-    while (row != NULL && (row->expected_or_null != write || row->is_shared)) {
-        row = row->next;
-    }
+    SKIP_WHILE(row, row->expected_or_null != write || row->is_shared);
     return row;
 }
 
@@ -102,8 +95,6 @@ bool final_state_has_kind(const struct reference *reference,
                           const struct stored_row *rows,
                           const struct write_kind *kind)
 {
-    while (rows != NULL && (rows->version->is_gone || reference_kind(reference, rows) != kind)) {
-        rows = rows->next;
-    }
+    SKIP_WHILE(rows, rows->version->is_gone || reference_kind(reference, rows) != kind);
     return rows != NULL;
 }

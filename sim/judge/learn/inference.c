@@ -45,14 +45,13 @@ static struct write_kind *kind_for(struct reference *reference, const struct sto
 {
     struct write_kind *kind = reference_kind(reference, row);
     if (kind == NULL) {
-        kind = text_memory(reference->pool, 1, sizeof(*kind));
-        *kind = (struct write_kind){
+        const struct write_kind made = {
             .next = reference->kinds,
             .index = reference->kind_count++,
             .destination = reference_destination(reference, row->version),
             .shape = row->shape,
             .column = text_copy(reference->pool, bytes_of_text(row->version->column))};
-        reference->kinds = kind;
+        kind = reference->kinds = POOL_COPY(reference->pool, made);
     }
     return kind;
 }
@@ -132,19 +131,8 @@ static record_id next_of_key(struct witness witness, record_id from)
 
 static bool has_kind(const struct stored_row *list, const struct write_kind *kind)
 {
-    while (list != NULL && !row_has_kind(list, kind)) {
-        list = list->next;
-    }
+    SKIP_WHILE(list, !row_has_kind(list, kind));
     return list != NULL;
-}
-
-static bool sample_has_kind(const struct reference_sample *sample, const struct write_kind *kind)
-{
-    const struct expected_write *write = sample->writes;
-    while (write != NULL && write->kind != kind) {
-        write = write->next;
-    }
-    return write != NULL;
 }
 
 static bool is_replaced_within_key(struct witness witness, const struct stored_version *version)
@@ -168,8 +156,9 @@ static bool see_deletion(struct witness witness, const struct stored_row *row)
     const bool is_sole_suspect =
         after == 0 || message_of(witness, after)->delivered_at > row->version->removed_at ||
         has_kind(rows_of(witness, after), row->expected_or_null->kind);
-    if (is_sole_suspect &&
-        !sample_has_kind(sample_of(witness, next), row->expected_or_null->kind)) {
+    const struct expected_write *own = sample_of(witness, next)->writes;
+    SKIP_WHILE(own, own->kind != row->expected_or_null->kind);
+    if (is_sole_suspect && own == NULL) {
         sample_of(witness, next)->deletes_or_null = row->expected_or_null->kind;
     }
     return true;

@@ -108,9 +108,7 @@ static const struct stored_row *
 row_of_kind(const struct final_state *state, record_id id, const struct write_kind *kind)
 {
     const struct stored_row *row = state->rows[id];
-    while (row != NULL && !row_is_required_as(row, kind)) {
-        row = row->next;
-    }
+    SKIP_WHILE(row, !row_is_required_as(row, kind));
     return row;
 }
 

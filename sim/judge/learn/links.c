@@ -1,7 +1,5 @@
 #include "sim/judge/learn/links.h"
 
-#include <string.h>
-
 #define RANDOM_SIZE_MIN 8u /* shorter texts may be equal by chance */
 
 static bool is_beside(const struct stored_row *row, const struct stored_version *example)
@@ -60,9 +58,7 @@ bool links_lead_home(const struct id_link *link,
 const struct id_link *links_find_or_null(const struct expected_write *write, uint64_t field)
 {
     const struct id_link *link = write->links;
-    while (link != NULL && link->field != field) {
-        link = link->next;
-    }
+    SKIP_WHILE(link, link->field != field);
     return link;
 }
 
@@ -155,8 +151,7 @@ static bool try_parent(const struct link_search *search,
         if (is_generated && count_linked(search, &link, twin) > 1 &&
             count_linked(search, &link, search->trial) > 1) {
             link.is_certain = link.identity.count > 0 && is_confirmed(search, link, own->text);
-            search->write->links =
-                memcpy(text_memory(search->reference->pool, 1, sizeof(link)), &link, sizeof(link));
+            search->write->links = POOL_COPY(search->reference->pool, link);
             return true;
         }
     }
@@ -178,9 +173,7 @@ static void link_write(const struct link_search *search)
             continue;
         }
         const struct stored_row *parent = twin->unmarked;
-        while (parent != NULL && !try_parent(search, own, parent, field_varies(write->rules[i]))) {
-            parent = parent->next;
-        }
+        SKIP_WHILE(parent, !try_parent(search, own, parent, field_varies(write->rules[i])));
         /* An id that only equals a number of the message, such as a quantity, is that number. */
         const bool is_copied = !field_varies(write->rules[i]) && message_has(search, own->text);
         if (parent != NULL && !write->links->is_certain && is_copied) {

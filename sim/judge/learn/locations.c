@@ -27,10 +27,7 @@ static struct location *
 find(const struct reference *reference, const struct stored_form *form, const char *pattern)
 {
     struct location *location = reference->locations;
-    while (location != NULL &&
-           (location->form != form || strcmp(location->pattern, pattern) != 0)) {
-        location = location->next;
-    }
+    SKIP_WHILE(location, location->form != form || strcmp(location->pattern, pattern) != 0);
     return location;
 }
 
@@ -56,9 +53,7 @@ void locations_see_row(struct text_pool *pool,
                        const struct stored_version *version)
 {
     struct location_name *known = location->names;
-    while (known != NULL && strcmp(known->pattern, version->location_pattern) != 0) {
-        known = known->next;
-    }
+    SKIP_WHILE(known, strcmp(known->pattern, version->location_pattern) != 0);
     if (known == NULL) {
         const char *whole = text_copy(pool, bytes_of_text(version->location));
         location->rule = location->names == NULL ? LOCATION_EXACT : LOCATION_FREE;

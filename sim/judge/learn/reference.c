@@ -41,18 +41,14 @@ bool write_is_ignored(const struct reference *reference,
 const struct stored_row *rows_find_or_null(const struct stored_row *rows,
                                            const struct expected_write *write)
 {
-    while (rows != NULL && rows->expected_or_null != write) {
-        rows = rows->next;
-    }
+    SKIP_WHILE(rows, rows->expected_or_null != write);
     return rows;
 }
 
 const struct stored_row *rows_find_in_or_null(const struct stored_row *rows,
                                               const struct stored_version *version_or_null)
 {
-    while (rows != NULL && rows->version != version_or_null) {
-        rows = rows->next;
-    }
+    SKIP_WHILE(rows, rows->version != version_or_null);
     return rows;
 }
 

@@ -1,17 +1,9 @@
 /* Finds the writes that many messages of a sample lack even without faults, such as an alert for each third order.
  *
  * What a run without faults does not store is not required. But that run may have the bug, as when a worker stores
- * only the last message of each batch. So such an expected write stays required of all messages, unless one of these holds:
+ * only the last message of each batch.
  *
- *   - Its rows have the sum of all messages, which a program that drops some would not have.
- *   - Each message alone decides whether it has the write, whatever the batches, the clock and the earlier ones.
- *   - The program is a Flink job, whose windows and timers group messages.
- *   - The user says so.
- *
- * The second and the third raise a question.
- *
- * An effect that many messages of a sample lack without faults is not required of all of them in
- * these cases:
+ * So such a write stays required of all messages, except in these cases:
  *
  * - The rows have the sum of all messages. That total is then required.
  * - Each message alone decides, as with a hash of its id, and at least a third lack it. It is

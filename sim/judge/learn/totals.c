@@ -113,8 +113,7 @@ static struct measure *add_entry(struct tally *tally,
         measure_of(tally, entry, (struct measure){.kind = kind, .field = field, .group = group});
     if (entry.measure != NULL) {
         entry.next = tally->entries;
-        tally->entries = text_memory(&tally->run->pool, 1, sizeof(entry));
-        *tally->entries = entry;
+        tally->entries = POOL_COPY(&tally->run->pool, entry);
     }
     return entry.measure;
 }

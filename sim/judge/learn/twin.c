@@ -97,9 +97,7 @@ static bool next_of_kind(const struct final_state *state,
 {
     while (++*id <= state->run->message_count) {
         const struct stored_row *row = state->rows[*id];
-        while (row != NULL && reference_kind(subject.runs->reference, row) != subject.write->kind) {
-            row = row->next;
-        }
+        SKIP_WHILE(row, reference_kind(subject.runs->reference, row) != subject.write->kind);
         if (row != NULL) {
             *text = text_in(row, subject);
             return true;
@@ -129,12 +127,11 @@ static bool follows_values(struct subject subject)
 
 static bool has_several_keys(const struct observed_run *run)
 {
-    record_id id = run->message_count;
-    while (id > 0 &&
-           (run->messages[id].key == 0 || run->messages[id].key == run->messages[1].key)) {
-        id--;
+    bool has = false;
+    for (record_id id = 1; id <= run->message_count; id++) {
+        has |= run->messages[id].key != 0 && run->messages[id].key != run->messages[1].key;
     }
-    return id > 0;
+    return has;
 }
 
 /* What the withheld messages change, in the same field of all samples. */

@@ -20,11 +20,6 @@ struct projection {
     bool has_only_identity;
 };
 
-struct row_set {
-    uint64_t digest; /* in which the order of the rows does not show */
-    uint32_t distinct_count;
-};
-
 static bool is_beside(const struct unmarked_place *place, const struct stored_row *row)
 {
     const struct stored_version *example = place->example->version;
@@ -54,39 +49,45 @@ static uint64_t digest_of(struct projection projection, const struct stored_row 
     return digest;
 }
 
-static struct row_set set_of(struct projection projection, const struct final_state *state)
+/* A row of `state` that `other` lacks, or has fewer times if the projection counts duplicates; or NULL. */
+static const struct stored_row *find_surplus(struct projection projection,
+                                             const struct final_state *state,
+                                             const struct final_state *other)
 {
     struct text_pool scratch = {0};
-    struct pool_index *seen = pool_index_create(&scratch);
-    struct row_set set = {0};
-    for (auto row = state->unmarked; row != NULL; row = row->next) {
-        const uint64_t digest = is_in(projection.place, row) ? digest_of(projection, row) : 0;
-        if (digest == 0) {
-            continue;
+    struct pool_index *counts = pool_index_create(&scratch);
+    const struct stored_row *surplus = NULL;
+    const struct final_state *const states[] = {other, state};
+    for (size_t i = 0; i < ARRAY_COUNT(states); i++) {
+        for (auto row = states[i]->unmarked; row != NULL && surplus == NULL; row = row->next) {
+            const uint64_t digest = is_in(projection.place, row) ? digest_of(projection, row) : 0;
+            uint32_t *count = pool_index_at(counts, POOL_KEY(digest), sizeof(*count));
+            if (i == 0) {
+                ++*count;
+            } else if (*count > 0) {
+                *count -= projection.counts_duplicates;
+            } else if (digest != 0) {
+                surplus = row;
+            }
         }
-        bool *is_seen = pool_index_at(seen, POOL_KEY(digest), sizeof(bool));
-        set.digest += *is_seen && !projection.counts_duplicates ? 0 : digest_mix(digest);
-        set.distinct_count += !*is_seen;
-        *is_seen = true;
     }
     text_pool_fini(&scratch);
-    return set;
+    return surplus;
 }
 
 static bool are_equal(struct projection projection,
                       const struct final_state *one,
                       const struct final_state *other)
 {
-    return set_of(projection, one).digest == set_of(projection, other).digest;
+    return find_surplus(projection, one, other) == NULL &&
+           find_surplus(projection, other, one) == NULL;
 }
 
 const struct unmarked_place *unmarked_place_or_null(const struct reference *reference,
                                                     const struct stored_row *row)
 {
     const struct unmarked_place *place = reference->unmarked_places;
-    while (place != NULL && !is_beside(place, row)) {
-        place = place->next;
-    }
+    SKIP_WHILE(place, !is_beside(place, row));
     return place;
 }
 
@@ -162,32 +163,6 @@ bool unmarked_needs_twin(const struct unmarked_place *place, const struct final_
              are_equal(projection_of(place, state->run), state, place->reference->twin));
 }
 
-/* A row of `state` that `other` lacks, or has fewer times if the projection counts duplicates; or NULL. */
-static const struct stored_row *find_surplus(struct projection projection,
-                                             const struct final_state *state,
-                                             const struct final_state *other)
-{
-    struct text_pool scratch = {0};
-    struct pool_index *counts = pool_index_create(&scratch);
-    const struct stored_row *surplus = NULL;
-    const struct final_state *const states[] = {other, state};
-    for (size_t i = 0; i < ARRAY_COUNT(states); i++) {
-        for (auto row = states[i]->unmarked; row != NULL && surplus == NULL; row = row->next) {
-            const uint64_t digest = is_in(projection.place, row) ? digest_of(projection, row) : 0;
-            uint32_t *count = pool_index_at(counts, POOL_KEY(digest), sizeof(*count));
-            if (i == 0) {
-                ++*count;
-            } else if (*count > 0) {
-                *count -= projection.counts_duplicates;
-            } else if (digest != 0) {
-                surplus = row;
-            }
-        }
-    }
-    text_pool_fini(&scratch);
-    return surplus;
-}
-
 /* The fields may be right one by one, and in the wrong rows. Then it is one in which the two rows differ. */
 static struct decoded_field first_other_field(struct projection all,
                                               const struct final_state *state,
@@ -252,16 +227,23 @@ bool unmarked_has_like(const struct unmarked_place *place,
     const struct projection identity = identity_of(place);
     const uint64_t wanted = digest_of(identity, row);
     const struct stored_row *other = state->unmarked;
-    while (other != NULL && (!is_in(place, other) || digest_of(identity, other) != wanted)) {
-        other = other->next;
-    }
+    SKIP_WHILE(other, !is_in(place, other) || digest_of(identity, other) != wanted);
     return other != NULL;
 }
 
 uint32_t unmarked_count_subjects(const struct unmarked_place *place,
                                  const struct final_state *state)
 {
-    return set_of(identity_of(place), state).distinct_count;
+    struct text_pool scratch = {0};
+    struct pool_index *seen = pool_index_create(&scratch);
+    uint32_t count = 0;
+    for (auto row = state->unmarked; row != NULL; row = row->next) {
+        const uint64_t digest = is_in(place, row) ? digest_of(identity_of(place), row) : 0;
+        uint32_t *times = pool_index_at(seen, POOL_KEY(digest), sizeof(*times));
+        count += digest != 0 && (*times)++ == 0;
+    }
+    text_pool_fini(&scratch);
+    return count;
 }
 
 /* Whether a field, or a word of it, is a text of the message. A number may be there by chance. */
