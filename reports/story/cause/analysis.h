@@ -33,8 +33,7 @@ enum topic : uint8_t {
 /* The last event of each kind before an audit saw the harm. */
 struct audit_facts {
     enum step_kind step;
-    uint32_t
-        failure; /* It is of a request about the record, or without a record an injected one. */
+    uint32_t failure; /* of a request about the record, or without a record an injected one */
     uint32_t restart;
     uint32_t redelivery;
     uint32_t release;
@@ -241,7 +240,7 @@ void analysis_add(struct analysis *analysis, uint32_t position);
 void analysis_show(struct analysis *analysis, uint32_t position);
 
 /* Show the last failures in the process that had the record, from its delivery to its release. */
-void analysis_show_failures(struct analysis *analysis);
+explainer analysis_show_failures;
 
 /* Add a part to the message, or with MESSAGE_START replace it. */
 void analysis_say(struct analysis *analysis,

@@ -9,7 +9,7 @@ static struct blamed_call blame(const struct analysis *analysis, uint32_t call, 
     if (call == NO_POSITION) {
         return (struct blamed_call){.position = NO_POSITION};
     }
-    const char *name = transcript_at(run->transcript_or_null, call)->text;
+    const char *name = trace_detail(run, call)->text;
     return (struct blamed_call){
         call, name, phrase(run, "%s of %s %s", name, trace_lane(run, call), what)};
 }
@@ -58,12 +58,8 @@ static uint32_t call_from(const struct analysis *analysis, uint32_t from, bool i
 {
     const struct traced_run *run = analysis->run;
     const uint32_t start = is_restore ? FIRST(run, from, analysis->end, ANY_START) : from;
-    FOR_EACH (at,
-              run,
-              start,
-              from == 0 ? 0 : analysis->end,
-              .kind = HOST_CALL,
-              .by = is_restore ? 0 : from) {
+    const uint32_t end = from == 0 ? 0 : analysis->end;
+    FOR_EACH (at, run, start, end, .kind = HOST_CALL, .by = is_restore ? 0 : from) {
         const struct journal_entry *call = trace_entry(run, at);
         const bool is_of_operator = !is_restore || lane_kind_of(call->lane) == LANE_WRITER;
         if (is_of_operator && call->code != HOST_CALL_UPGRADE && duty_at(run, at) != DUTY_CLOSE) {
@@ -92,12 +88,9 @@ static struct blamed_call blame_return(const struct analysis *analysis, uint32_t
                        last->kind == WIRE_ANSWERED ? "ended with " : "no response",
                        last->kind == WIRE_ANSWERED ? port_code_name(last->code) : "");
     }
-    return blame(analysis,
-                 record == 0 ? NO_POSITION : call,
-                 phrase(run,
-                        "returned %s%s",
-                        call == analysis->tracking.pre_commit ? "its offset " : "",
-                        state));
+    const char *offset = call == analysis->tracking.pre_commit ? "its offset " : "";
+    call = record == 0 ? NO_POSITION : call;
+    return blame(analysis, call, phrase(run, "returned %s%s", offset, state));
 }
 
 /* The journal has a call of write only if it sends a request, so the hand-over stands for it. */
@@ -117,11 +110,8 @@ static struct blamed_call blame_write(const struct analysis *analysis)
 static uint32_t flush_of(const struct analysis *analysis)
 {
     const struct tracking *row = &analysis->tracking;
-    return row->pre_commit != 0
-               ? row->pre_commit
-               : call_from(analysis,
-                           row->has_commits ? row->passed.barrier : analysis->location.barrier,
-                           false);
+    const uint32_t barrier = row->has_commits ? row->passed.barrier : analysis->location.barrier;
+    return row->pre_commit != 0 ? row->pre_commit : call_from(analysis, barrier, false);
 }
 
 static uint32_t waiter_of(const struct analysis *analysis)

@@ -239,7 +239,7 @@ static const char *request_name(const struct traced_run *run, uint32_t issued)
 
 static struct stack_trace stack_at(const struct traced_run *run, uint32_t position)
 {
-    return stack_trace_read(run->texts, transcript_at(run->transcript_or_null, position)->data);
+    return stack_trace_read(run->texts, trace_detail(run, position)->data);
 }
 
 static const char *method_name(const struct traced_run *run, const struct diagnosis *diagnosis)
@@ -278,8 +278,7 @@ static const char *call_name(const struct traced_run *run, const struct diagnosi
     case NAMES_METHOD:
         return method_name(run, diagnosis);
     case NAMES_HOLDER:
-        return text_copy(run->texts,
-                         transcript_at(run->transcript_or_null, run->world->journal->count)->data);
+        return text_copy(run->texts, trace_detail(run, run->world->journal->count)->data);
     }
     UNREACHABLE();
 }
@@ -314,7 +313,7 @@ name_leak(const struct traced_run *run, uint32_t at, const char **word, const ch
     };
     const struct journal_entry *entry = entry_at(run, at);
     const uint64_t when = entry->kind == HOST_CONTRACT ? entry->b : 0;
-    const char *names = when == 0 ? "" : transcript_at(run->transcript_or_null, at)->text;
+    const char *names = when == 0 ? "" : trace_detail(run, at)->text;
     *word = entry->kind != HOST_CONTRACT            ? "resources"
             : entry->code == CONTRACT_LEAK          ? "memory"
             : entry->code == CONTRACT_THREAD_GROWTH ? "threads"

@@ -220,15 +220,12 @@ static bool follows_failure(const struct traced_run *run, const struct diagnosis
 static void explain_value(struct analysis *analysis, const struct finding *finding)
 {
     const struct traced_run *run = analysis->run;
-    uint8_t text[ORACLE_MESSAGE_SIZE];
-    struct byte_writer writer;
-    byte_writer_init(&writer, text, sizeof text);
+    struct byte_writer writer = transcript_writer(run, ORACLE_MESSAGE_SIZE);
     if (finding->class == FINDING_CORRUPT && finding->resource != 0) {
         reading_explain(run->world, finding->subject, &writer);
     }
     if (writer.size > 0) {
-        const char *explanation = text_copy(run->texts, byte_writer_view(&writer));
-        SAY(analysis, "%s: %s", finding_class_heading(FINDING_CORRUPT), explanation);
+        SAY(analysis, "%s: %s", finding_class_heading(FINDING_CORRUPT), (const char *)writer.data);
     }
 }
 

@@ -21,6 +21,7 @@
 
 #define ARENA_SIZE  ((size_t)1 << 20)
 #define METHODS_MAX 32u
+#define CHOICES_MAX 16u
 #define RECORDS     3u
 
 /* After a colon, a request has its method, a fault the name of its failure, and any other entry its text. */
@@ -197,7 +198,8 @@ struct script {
         struct journal journal;
         struct sched sched;
         struct world world;
-        struct service service;
+        struct service services[2];
+        struct tape_entry choices[CHOICES_MAX];
         struct link link;
         struct fault fault;
         struct job job;
@@ -275,7 +277,7 @@ static struct transcript_detail *add_detail(struct script_state *state)
 
 static const struct port_method *method_named(struct script_state *state, const char *name)
 {
-    const struct port_method *usual = state->service.type->service->methods[0];
+    const struct port_method *usual = state->services[0].type->service->methods[0];
     if (name[0] == '\0') {
         return usual;
     }
@@ -419,14 +421,18 @@ static bool set_program(struct script_state *state, struct bytes word)
         }
     } else if (words_equal(word, "retraction")) {
         state->records[1].record.change = SINK_UPDATE_BEFORE;
+    } else if (words_equal(word, "server")) {
+        state->services[0].type = catalogue_model(BYTES_LITERAL("server"));
+    } else if (words_equal(word, "rounds")) {
+        feed->plan.round_size = 1;
     } else if (words_equal(word, "bigquery")) {
-        state->service.type = catalogue_model(BYTES_LITERAL("bigquery"));
+        state->services[0].type = catalogue_model(BYTES_LITERAL("bigquery"));
     } else if (words_equal(word, "full")) {
         state->transcript->is_full = true;
     } else if (words_equal(word, "equal")) {
         state->log.equal_payloads = true;
     } else if (words_equal(word, "sql")) {
-        state->service.type = catalogue_model(BYTES_LITERAL("postgres"));
+        state->services[0].type = catalogue_model(BYTES_LITERAL("postgres"));
     } else if (words_equal(word, "offset")) {
         state->has_offsets = true; /* All offsets are 0. */
     } else {
@@ -452,6 +458,10 @@ static bool set_finding(struct script_state *state, struct bytes word, const cha
         finding->record = 0;
         finding->subject_kind = SUBJECT_IDENTITY;
         finding->subject = 2; /* that of stage1 */
+    } else if (words_equal(word, "of-checkpoint") || words_equal(word, "of-writer")) {
+        finding->record = 0;
+        finding->subject_kind = words_equal(word, "of-writer") ? SUBJECT_LANE : SUBJECT_CHECKPOINT;
+        finding->subject = words_equal(word, "of-writer") ? lane_make(LANE_WRITER, 0) : 1;
     } else if (words_equal(word, "of-second")) {
         finding->record = 2;
     } else if (words_equal(word, "readers")) {
@@ -539,6 +549,94 @@ static bool set_details(struct script *script, struct bytes word, const char *te
     return true;
 }
 
+static struct bytes take_digits(struct bytes *word)
+{
+    const size_t size = word->size;
+    while (word->size > 0 && isdigit(word->data[word->size - 1])) {
+        word->size--;
+    }
+    return (struct bytes){word->data + word->size, size - word->size};
+}
+
+/* A tilde stands for a comma, which would end the word. */
+static struct bytes name_of(struct script *script, const char *text)
+{
+    char *name = text_format(&script->texts, "%s", text);
+    for (char *tilde = strchr(name, '~'); tilde != NULL; tilde = strchr(name, '~')) {
+        *tilde = ',';
+    }
+    return bytes_of_text(name);
+}
+
+/* These set a member of the previous entry to the number or name after the colon. */
+static bool set_member(struct script *script, struct bytes word, const char *text)
+{
+    struct script_state *state = &script->state;
+    const uint32_t last = state->journal.count - 1;
+    struct journal_entry *entry =
+        &state->journal.chunks[last / JOURNAL_CHUNK][last % JOURNAL_CHUNK];
+    const uint64_t number = strtoull(text, NULL, 10);
+    if (words_equal(word, "a") || words_equal(word, "seconds")) {
+        entry->a = words_equal(word, "a") ? number : SECONDS(number);
+    } else if (words_equal(word, "b")) {
+        entry->b = number;
+    } else if (words_equal(word, "value")) {
+        entry->value = number;
+    } else if (words_equal(word, "identity")) {
+        entry->identity = number;
+    } else if (words_equal(word, "checkpoint")) {
+        entry->checkpoint = (uint32_t)number;
+    } else if (words_equal(word, "service")) {
+        entry->service = (uint16_t)number;
+    } else if (words_equal(word, "lane")) {
+        CHECK(lane_parse(bytes_of_text(text), &entry->lane) == ERR_OK);
+    } else if (words_equal(word, "row")) {
+        entry->resource = world_resource(&state->world, name_of(script, text));
+    } else if (words_equal(word, "fields")) {
+        entry->b = world_resource(&state->world, name_of(script, text));
+    } else if (words_equal(word, "session")) {
+        state->transcript->details[state->transcript->count - 1].call = number;
+    } else {
+        return false;
+    }
+    return true;
+}
+
+/* These change the input, as in "+key2:b", or add a choice for the current request to the tape. */
+static bool set_input(struct script *script, struct bytes word, const char *text)
+{
+    struct script_state *state = &script->state;
+    const struct bytes digits = take_digits(&word);
+    struct source_record *input = &state->records[digits.size == 0 ? 0 : digits.data[0] - '1'];
+    if (words_equal(word, "key")) {
+        input->record.key = name_of(script, text);
+    } else if (words_equal(word, "json")) {
+        input->record.value = name_of(script, text);
+    } else if (words_equal(word, "deletes")) {
+        input->record.change = SINK_DELETE;
+    } else if (words_equal(word, "digest")) {
+        input->digest = (uint64_t)text[0];
+    } else if (words_equal(word, "split")) {
+        input->record.split = 1;
+    } else if (words_equal(word, "flaw")) {
+        input->flaw_or_null = text;
+    } else if (words_equal(word, "spare")) {
+        state->log.spare_count = 1;
+    } else if (words_equal(word, "choice")) {
+        const struct choice_site *site =
+            choice_site_by_name(catalogue_registry(), BYTES_LITERAL("engine.crash"));
+        CHECK(site != NULL && state->choice.recorded.count < CHOICES_MAX);
+        state->choices[state->choice.recorded.count++] =
+            (struct tape_entry){.key = site->key,
+                                .value = 1,
+                                .span_kind = state->request == 0 ? 0 : SPAN_REQUEST,
+                                .span = state->request};
+    } else {
+        return false;
+    }
+    return true;
+}
+
 /* The remaining words with a plus change the entries that follow. */
 static void set_next(struct script_state *state, struct bytes word)
 {
@@ -616,23 +714,16 @@ static bool add_action(struct script_state *state, struct bytes word, const char
     return true;
 }
 
-static struct bytes take_digits(struct bytes *word)
-{
-    const size_t size = word->size;
-    while (word->size > 0 && isdigit(word->data[word->size - 1])) {
-        word->size--;
-    }
-    return (struct bytes){word->data + word->size, size - word->size};
-}
-
 static void add_word(struct script *script, struct bytes rest)
 {
     struct script_state *state = &script->state;
     struct bytes word = words_split(&rest, ':');
     const char *text = text_copy(&script->texts, rest);
     if (words_skip(&word, "+")) {
-        if (!set_program(state, word) && !set_finding(state, word, text) &&
-            !set_previous(state, word) && !set_details(script, word, text)) {
+        const bool is_of_run = set_program(state, word) || set_finding(state, word, text) ||
+                               set_input(script, word, text);
+        if (!is_of_run && !set_previous(state, word) && !set_details(script, word, text) &&
+            !set_member(script, word, text)) {
             set_next(state, word);
         }
     } else if (!add_aside(state, word) && !add_action(state, word, text)) {
@@ -672,14 +763,16 @@ static void begin_run(struct script *script, enum finding_class class)
     journal_init(&state->journal, &state->arena);
     journal_listen(&state->journal, NULL, ignore);
     world_init(&state->world, &state->arena, NULL, NULL, &state->journal, NULL, NULL);
-    state->service.type = catalogue_model(BYTES_LITERAL("pubsub"));
+    state->services[0].type = catalogue_model(BYTES_LITERAL("pubsub"));
     state->method = method_named(state, "");
     state->link.options.failures.catalogue_or_null = &failure_catalogue;
     state->outputs = (struct outputs){.destinations = &destination, .destination_count = 1};
     state->result.end = RUN_END_COMPLETE;
     state->world.choice = &state->choice;
     state->world.sched = &state->sched;
-    state->world.services = &state->service;
+    state->world.services = state->services;
+    state->services[1].type = catalogue_model(BYTES_LITERAL("bigtable"));
+    state->choice.recorded.entries = state->choices;
     state->world.link = &state->link;
     state->world.outputs_or_null = &state->outputs;
     state->fault.moment_or_null = moment_now;

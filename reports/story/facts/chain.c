@@ -191,7 +191,7 @@ static bool follow_effect(struct follower *follower, const struct journal_entry 
 static bool repeats_effect(const struct traced_run *run, uint32_t position)
 {
     const struct journal_entry *entry = trace_entry(run, position);
-    if (position == 0 || outputs_other_of(run->world, entry) == 0) {
+    if (outputs_other_of(run->world, entry) == 0) {
         return false;
     }
     const struct journal_entry *before = trace_entry(run, position - 1);
@@ -291,8 +291,7 @@ static bool follow_checkpoint(struct follower *follower, const struct journal_en
 static bool follow(struct follower *follower, uint32_t position)
 {
     const struct journal_entry *entry = trace_entry(follower->run, position);
-    const struct transcript_detail *detail =
-        transcript_at(follower->run->transcript_or_null, position);
+    const struct transcript_detail *detail = trace_detail(follower->run, position);
     switch (entry->kind) {
     case HOST_RECORD:
         if (entry->record == follower->chain.record) {
@@ -354,14 +353,12 @@ struct chain chain_to_reader(const struct traced_run *run, record_id record, uin
     struct follower follower = {
         .run = run,
         .chain = {record,
-                  text_memory(run->texts, (size_t)count + 1, sizeof(bool)),
+                  NEW_ARRAY(run, bool, count),
                   text_memory(run->texts, requests, sizeof(bool))},
         .follows = text_memory(run->texts, requests, sizeof(bool)),
         .writes = text_memory(run->texts, requests, sizeof(bool)),
-        .generations =
-            text_memory(run->texts, (size_t)world_resource_count(run->world) + 1, sizeof(uint32_t)),
-        .identities = text_memory(
-            run->texts, (size_t)run->world->kind_counts[HOST_STAGED] + 1, sizeof(uint64_t)),
+        .generations = NEW_ARRAY(run, uint32_t, world_resource_count(run->world)),
+        .identities = NEW_ARRAY(run, uint64_t, run->world->kind_counts[HOST_STAGED]),
         .restart = NO_POSITION,
         .reader_class = reader_class,
     };

@@ -103,8 +103,7 @@ uint32_t history_redelivery(const struct traced_run *run, record_id record, uint
 
 uint32_t history_released_redelivery(const struct traced_run *run, uint32_t end)
 {
-    uint32_t *releases = text_memory(
-        run->texts, (size_t)run->transcript_or_null->log->record_count + 1, sizeof *releases);
+    uint32_t *releases = NEW_ARRAY(run, uint32_t, run->transcript_or_null->log->record_count);
     uint32_t started = 0;
     for (uint32_t at = 0; at < end; at++) {
         const struct journal_entry *entry = trace_entry(run, at);
@@ -306,8 +305,7 @@ static uint32_t find_read(const struct traced_run *run, uint32_t effect, const u
     const uint32_t from = call > ENTRIES_SEARCHED ? call - ENTRIES_SEARCHED : 0;
     const uint32_t batch = LAST(run, from, call, .kind = HOST_RECORD, .by = sent);
     const uint64_t codes = CODE(PORT_OK) | CODE(PORT_NOT_FOUND);
-    uint64_t session =
-        has_sessions(run, sent) ? transcript_at(run->transcript_or_null, sent)->call : 0;
+    uint64_t session = has_sessions(run, sent) ? trace_detail(run, sent)->call : 0;
     uint32_t of_batch = 0;
     FOR_EACH_BACK (at, run, from, call, .kind = WIRE_ANSWERED, .codes = codes, .by = sent) {
         const uint32_t issued = entry_sent_at(run, at);
@@ -319,8 +317,7 @@ static uint32_t find_read(const struct traced_run *run, uint32_t effect, const u
         /* One read may also serve all writes of a batch. */
         of_batch = of_batch == 0 && at > batch && names_row ? at : of_batch;
         const bool is_free = users[at] == 0 || users[at] == write->request;
-        const bool is_of_session =
-            session != 0 && transcript_at(run->transcript_or_null, issued)->call == session;
+        const bool is_of_session = session != 0 && trace_detail(run, issued)->call == session;
         const bool may_hide_row = is_of_session && trace_message(run, issued)->record_count == 0;
         if (is_free && (may_hide_row || names_row)) {
             return at;
@@ -333,10 +330,9 @@ static uint32_t find_read(const struct traced_run *run, uint32_t effect, const u
 static uint32_t find_other_write(const struct traced_run *run, uint32_t read, uint32_t effect)
 {
     const struct journal_entry *write = trace_entry(run, effect);
-    for (uint32_t at = read; at < effect; at++) {
+    FOR_EACH (at, run, read, effect, ANY_STORE) {
         const struct journal_entry *entry = trace_entry(run, at);
-        if (stores(entry) && entry->resource == write->resource &&
-            entry->request != write->request) {
+        if (entry->resource == write->resource && !IS_ONE_OF(entry->request, 0, write->request)) {
             return at;
         }
     }
@@ -346,7 +342,7 @@ static uint32_t find_other_write(const struct traced_run *run, uint32_t read, ui
 struct history_stale_read
 history_stale_read(const struct traced_run *run, uint32_t resource, uint32_t end)
 {
-    uint32_t *users = text_memory(run->texts, (size_t)end + 1, sizeof *users);
+    uint32_t *users = NEW_ARRAY(run, uint32_t, end);
     uint32_t searched = 0;
     for (uint32_t at = 0; at < end && searched < WRITES_SEARCHED; at++) {
         const struct journal_entry *entry = trace_entry(run, at);

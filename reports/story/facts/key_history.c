@@ -85,9 +85,9 @@ struct key_history key_history_of(const struct traced_run *run, record_id record
 {
     const uint32_t count = run->transcript_or_null->log->record_count;
     bool *is_of_key = record_flags(run);
-    bool *holds_key = text_memory(run->texts, (size_t)world_resource_count(run->world) + 1, 1);
-    record_id *records = text_memory(run->texts, (size_t)count + 1, sizeof *records);
-    struct key_effect *effects = text_memory(run->texts, (size_t)end + 1, sizeof *effects);
+    bool *holds_key = NEW_ARRAY(run, bool, world_resource_count(run->world));
+    record_id *records = NEW_ARRAY(run, record_id, count);
+    struct key_effect *effects = NEW_ARRAY(run, struct key_effect, end);
     struct key_history history = {.effects = effects, .records = records};
     for (record_id other = 1; other <= count; other++) {
         is_of_key[other] =

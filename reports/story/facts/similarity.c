@@ -29,7 +29,7 @@ static bool is_disturbance(const struct journal_entry *entry)
 
 static uint64_t step_of(const struct traced_run *run, uint32_t position)
 {
-    const struct journal_entry *entry = trace_entry(run, position);
+    const struct journal_entry *entry = entry_at(run, position);
     const uint64_t meaning =
         entry->kind == WIRE_ANSWERED ? trace_message(run, position)->meaning : 0;
     const bool is_wrong_row =
@@ -95,7 +95,7 @@ static struct tracker track(const struct traced_run *run)
     struct tracker tracker = {
         .run = run,
         .signatures = text_memory(run->texts, records, sizeof(struct course)),
-        .eras = text_memory(run->texts, (size_t)count + 1, sizeof(uint32_t)),
+        .eras = NEW_ARRAY(run, uint32_t, count),
     };
     size_t subtasks = 1;
     for (uint32_t at = 0; at < count; at++) {
@@ -148,31 +148,24 @@ key_of(const struct tracker *tracker, const struct judge_logged *item, bool is_p
 {
     const struct traced_run *run = tracker->run;
     const struct finding *finding = &item->finding;
-    const bool has_entry = finding->position < run->world->journal->count;
     const struct course *signature = &tracker->signatures[finding->record];
     const struct source_record *records = run->transcript_or_null->log->records;
     uint64_t key = digest_fold(digest_bytes(bytes_of_text(item->type->name)), finding->class);
-    key = digest_fold(key, has_entry ? step_of(run, finding->position) : 0);
+    key = digest_fold(key, step_of(run, finding->position));
     key = digest_fold(key, finding->record == 0 ? 0 : records[finding->record - 1].record.change);
     key =
         digest_fold(digest_fold(key, signature->steps), tracker->signatures[finding->other].steps);
-    if (!is_placed) {
-        return key;
-    }
-    return digest_fold(key,
-                       finding->record != 0 || !has_entry
-                           ? signature->place
-                           : digest_fold(trace_entry(run, finding->position)->lane,
-                                         tracker->eras[finding->position]));
+    const uint32_t at = finding->position;
+    const uint64_t moment = digest_fold(entry_at(run, at)->lane, tracker->eras[at]);
+    return is_placed ? digest_fold(key, finding->record != 0 ? signature->place : moment) : key;
 }
 
 const enum similarity *similarity_compare(const struct traced_run *run)
 {
     const struct judge_log *all = &run->transcript_or_null->violations;
     const struct tracker tracker = track(run);
-    enum similarity *similarities =
-        text_memory(run->texts, (size_t)all->count + 1, sizeof *similarities);
-    struct key *keys = text_memory(run->texts, (size_t)all->count + 1, sizeof *keys);
+    enum similarity *similarities = NEW_ARRAY(run, enum similarity, all->count);
+    struct key *keys = NEW_ARRAY(run, struct key, all->count);
     for (enum similarity similarity = SIMILARITY_SAME_STEPS; similarity <= SIMILARITY_NONE;
          similarity++) {
         for (uint32_t i = 0; i < all->count; i++) {

@@ -705,8 +705,7 @@ static void index_journal(struct machine *machine, uint32_t end)
             entry->kind == HOST_STAGED || entry_is(entry, HOST_CALL, HOST_CALL_COMMIT);
         if (entry->kind == HOST_STAGED) {
             /* Only Flink's own tasks, which report no bytes, can make them for another subtask. */
-            const bool is_own =
-                entry->record != 0 || transcript_at(run->transcript_or_null, at)->data.size > 0;
+            const bool is_own = entry->record != 0 || trace_detail(run, at)->data.size > 0;
             machine->staging |= is_own ? UINT32_MAX : bit_of(entry);
         }
     }

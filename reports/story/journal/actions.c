@@ -19,7 +19,7 @@ bool *actions_choose(const struct traced_run *run, struct action_range range)
     CHECK(run->transcript_or_null != nullptr);
     const struct action *all = run->transcript_or_null->actions;
     const uint32_t count = run->transcript_or_null->action_count;
-    bool *is_chosen = text_memory(run->texts, (size_t)count + 1, sizeof(bool));
+    bool *is_chosen = NEW_ARRAY(run, bool, count);
     uint32_t next = 0;
     while (next < count && all[next].position <= range.decisive) {
         next++;

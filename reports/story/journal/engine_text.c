@@ -67,8 +67,7 @@ const char *engine_text_of_flink_job(const struct traced_run *run, uint32_t posi
     case FLINK_JOB_CHECKPOINT_FAILS:
         return phrase(run, "%s fails", checkpoint);
     case FLINK_JOB_TASK_FAILS:
-        return phrase(
-            run, "a task fails: %s", transcript_at(run->transcript_or_null, position)->text);
+        return phrase(run, "a task fails: %s", trace_detail(run, position)->text);
     case FLINK_JOB_TASKS_RESTART:
         return phrase(run, "Flink restarts its tasks %s", from);
     case FLINK_JOB_DRAINS:

@@ -21,15 +21,12 @@ const char *finding_text_heading(const struct traced_run *run, enum finding_clas
 
 const char *finding_text(const struct traced_run *run, const struct finding *finding)
 {
-    struct byte_writer writer;
-    byte_writer_init(&writer, NULL, 0);
+    struct byte_writer writer = transcript_writer(run, 0);
     finding_render(finding, &writer, run, name); /* measures */
-    const size_t size = writer.size;
-    char *text = text_memory(run->texts, size + 1, 1);
-    byte_writer_init(&writer, (uint8_t *)text, size);
+    writer = transcript_writer(run, writer.size);
     finding_render(finding, &writer, run, name);
-    const size_t heading = finding->class == FINDING_NONE
-                               ? 0
-                               : strlen(finding_class_heading(finding->class)) + strlen(": ");
-    return text + (heading < size ? heading : size);
+    const char *heading =
+        finding->class == FINDING_NONE ? NULL : finding_class_heading(finding->class);
+    const size_t skipped = heading == NULL ? 0 : strlen(heading) + strlen(": ");
+    return (const char *)writer.data + (skipped < writer.size ? skipped : writer.size);
 }

@@ -97,7 +97,7 @@ const char *phrase(const struct traced_run *run, const char *format, ...)
     const int size = vsnprintf(NULL, 0, filled, arguments);
     va_end(arguments);
     CHECK(size >= 0);
-    char *text = text_memory(run->texts, (size_t)size + 1, 1);
+    char *text = NEW_ARRAY(run, char, size);
     va_start(arguments, format);
     (void)vsnprintf(text, (size_t)size + 1, filled, arguments);
     va_end(arguments);

@@ -37,6 +37,7 @@ struct pattern {
 #define EVENT(its_kind, code) .kind = (its_kind), .codes = CODE(code)
 #define ANY_START             KINDS(HOST_JOB_STARTED, HOST_REGION_STARTED)
 #define ANY_STORE             KINDS(WORLD_CREATED, WORLD_REPLACED)
+#define ANY_CHANGE            KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_REMOVED)
 #define ANY_PROCESS_END       KINDS(HOST_CRASHED, HOST_CLOSED, HOST_HALF_FAILED)
 #define ANY_REQUEST_END       KINDS(WIRE_ANSWERED, WIRE_CANCELLED)
 #define JOB_EVENT(name)       EVENT(HOST_FLINK_JOB, FLINK_JOB_##name)

@@ -109,14 +109,13 @@ struct trace_call_parts trace_call_parts(const struct traced_run *run, uint32_t 
     if (entry->kind != WIRE_ANSWERED) {
         return call;
     }
-    const struct transcript_detail *response = transcript_at(run->transcript_or_null, position);
+    const struct transcript_detail *response = trace_detail(run, position);
     const uint32_t refused = trace_find(run, WORLD_REFUSED, entry->request, position);
     call.status = response->status[0] != '\0' ? response->status : port_code_name(entry->code);
     call.status_message = response->status_message;
     call.result = new_fields(run, trace_call_join(run, &call), response->message.text);
-    call.remark = entry->a == PORT_OUTCOME_UNKNOWN
-                      ? "outcome unknown"
-                      : transcript_at(run->transcript_or_null, refused)->text;
+    call.remark =
+        entry->a == PORT_OUTCOME_UNKNOWN ? "outcome unknown" : trace_detail(run, refused)->text;
     return call;
 }
 
@@ -162,14 +161,12 @@ static const char *name_at(const char *const *names_or_null, uint32_t index)
 static const char *own_effect(const struct traced_run *run, const struct journal_entry *entry)
 {
     const struct wiring_print *print = message_print_of(model_of_entry(run, entry)->service);
-    uint8_t text[SENTENCE_SIZE];
-    struct byte_writer writer;
-    byte_writer_init(&writer, text, sizeof text);
+    struct byte_writer writer = transcript_writer(run, SENTENCE_SIZE);
     /* An effect outside the destinations has lost the content by which a service would tell what it is. */
     if (print->effect != NULL && outputs_other_of(run->world, entry) == 0) {
         print->effect(entry, trace_resource(run, entry->resource), &writer);
     }
-    return text_copy(run->texts, byte_writer_view(&writer));
+    return (const char *)writer.data;
 }
 
 static const char *record_name(const struct traced_run *run, const struct journal_entry *entry)
@@ -318,7 +315,7 @@ static const char *committable_name_or_null(const struct traced_run *run, uint32
     const uint64_t identity = is_hosted(run) ? trace_entry(run, position)->identity : 0;
     const uint32_t first = identity == 0 ? NO_POSITION : journal_first(run->world->journal);
     FOR_EACH_BACK (at, run, first, position + 1, .kind = HOST_STAGED) {
-        const char *name = transcript_at(run->transcript_or_null, at)->text;
+        const char *name = trace_detail(run, at)->text;
         if (trace_entry(run, at)->identity == identity && name[0] != '\0') {
             return name;
         }
@@ -336,13 +333,11 @@ static const char *journal_sentence(const struct traced_run *run, uint32_t posit
         .record_or_null = terms_of(run->world)->record,
         .committable_or_null = committable_name_or_null(run, position),
     };
-    struct byte_writer writer;
-    byte_writer_init(&writer, NULL, 0);
+    struct byte_writer writer = transcript_writer(run, 0);
     journal_write_sentence(&writer, entry, &wording); /* measures */
-    char *text = text_memory(run->texts, writer.size + 1, 1);
-    byte_writer_init(&writer, (uint8_t *)text, writer.size);
+    writer = transcript_writer(run, writer.size);
     journal_write_sentence(&writer, entry, &wording);
-    return text;
+    return (const char *)writer.data;
 }
 
 static const char *release_sentence(const struct traced_run *run, const struct journal_entry *entry)
@@ -365,7 +360,7 @@ static const char *release_sentence(const struct traced_run *run, const struct j
 const char *trace_sentence(const struct traced_run *run, uint32_t position)
 {
     const struct journal_entry *entry = trace_entry(run, position);
-    const struct transcript_detail *detail = transcript_at(run->transcript_or_null, position);
+    const struct transcript_detail *detail = trace_detail(run, position);
     const char *sentence = NULL;
     if (entry->kind == WIRE_ISSUED || entry->kind == WIRE_ANSWERED) {
         return trace_request_sentence(run, position, trace_call(run, position));
@@ -499,13 +494,13 @@ static const char *whole_sender(const struct traced_run *run, uint32_t position)
     }
     const uint32_t origin =
         is_call ? position : trace_find(run, WIRE_ISSUED, entry->request, before);
-    const char *sender = transcript_at(run->transcript_or_null, origin)->sender_or_null;
+    const char *sender = trace_detail(run, origin)->sender_or_null;
     return sender == NULL || sender[0] == TRACE_FRAME_MARK ? "" : sender;
 }
 
 const char *trace_frame(const struct traced_run *run, uint32_t issued)
 {
-    const char *sender = transcript_at(run->transcript_or_null, issued)->sender_or_null;
+    const char *sender = trace_detail(run, issued)->sender_or_null;
     return sender != NULL && sender[0] == TRACE_FRAME_MARK ? sender + 1 : "";
 }
 
@@ -538,11 +533,9 @@ const char *trace_actor(const struct traced_run *run, uint32_t position)
 
 static const char *time_text(const struct traced_run *run, nanos time)
 {
-    uint8_t text[SENTENCE_SIZE];
-    struct byte_writer writer;
-    byte_writer_init(&writer, text, sizeof text);
+    struct byte_writer writer = transcript_writer(run, SENTENCE_SIZE);
     journal_write_time(&writer, time);
-    return text_copy(run->texts, byte_writer_view(&writer));
+    return (const char *)writer.data;
 }
 
 static const char *line_with(const struct traced_run *run, uint32_t position, const char *sentence)
@@ -558,7 +551,7 @@ const char *trace_line(const struct traced_run *run, uint32_t position)
 
 const char *trace_attachment(const struct traced_run *run, uint32_t position, uint32_t lines_max)
 {
-    struct bytes data = transcript_at(run->transcript_or_null, position)->data;
+    struct bytes data = trace_detail(run, position)->data;
     const bool is_failure =
         IS_ONE_OF(entry_at(run, position)->kind, JOURNAL_NONE, HOST_HALF_FAILED);
     const char **lines = text_memory(run->texts, data.size + 1, sizeof *lines);

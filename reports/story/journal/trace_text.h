@@ -17,6 +17,13 @@ static inline const struct journal_entry *trace_entry(const struct traced_run *r
     return journal_at(run->world->journal, position);
 }
 
+/* After the last entry, it has the stacks of blocked threads, or the holder of a lost record. */
+static inline const struct transcript_detail *trace_detail(const struct traced_run *run,
+                                                           uint32_t at)
+{
+    return transcript_at(run->transcript_or_null, at);
+}
+
 /* What is kept of the request or response of an entry; an empty one for others. */
 static inline const struct printed_message *trace_message(const struct traced_run *run,
                                                           uint32_t position)

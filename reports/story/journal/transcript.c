@@ -426,3 +426,10 @@ const struct transcript_detail *transcript_at(const struct transcript *transcrip
                ? &transcript_or_null->details[low - 1]
                : &none;
 }
+
+struct byte_writer transcript_writer(const struct traced_run *run, size_t size)
+{
+    struct byte_writer writer;
+    byte_writer_init(&writer, NEW_ARRAY(run, uint8_t, size), size);
+    return writer;
+}

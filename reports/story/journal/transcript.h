@@ -138,4 +138,11 @@ struct traced_run {
     const struct transcript *transcript_or_null;
 };
 
+/* A zeroed array in the run's pool, with the indexes up to and including `last`. */
+#define NEW_ARRAY(run, type, last)                                                                 \
+    ((type *)text_memory((run)->texts, (size_t)(last) + 1, sizeof(type)))
+
+/* A writer of at most `size` bytes. Its `data` is a string in that pool. */
+struct byte_writer transcript_writer(const struct traced_run *run, size_t size);
+
 #endif

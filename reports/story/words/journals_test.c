@@ -179,6 +179,8 @@ static void print_failure(const struct scripted_run *played, FILE *out)
     const struct diagnosis found = diagnose(run, played->finding);
     print_lines(out, "", outline_chain(run, played->finding, &found));
     print_lines(out, "name: ", story_names(run, &found));
+    uint32_t decisive = 0;
+    print_lines(out, "story: ", story_text(run, played->finding, &found, &decisive));
     print_lines(out,
                 story_is_injected(run, &found) ? "injected: " : "exception: ",
                 story_exception_text(run, &found));

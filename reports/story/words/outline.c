@@ -175,7 +175,7 @@ static const struct aside *find_thrower(const struct traced_run *run, uint32_t f
 const char *outline_sentence(const struct traced_run *run, uint32_t position)
 {
     const bool has_trace = trace_entry(run, position)->kind == HOST_HALF_FAILED &&
-                           transcript_at(run->transcript_or_null, position)->data.size > 0;
+                           trace_detail(run, position)->data.size > 0;
     const struct aside *thrower = has_trace ? find_thrower(run, position) : NULL;
     return thrower == NULL ? trace_sentence(run, position)
                            : phrase(run, "%s throws", transcript_line(run->texts, thrower->text));
@@ -424,8 +424,8 @@ static const char *stack_of(const struct traced_run *run, const struct diagnosis
     const uint32_t position =
         diagnosis->has_failure ? diagnosis->failure : run->world->journal->count;
     const char *lines = "";
-    for (struct bytes rest = bytes_of_text(stack_trace_shorten(
-             run->texts, transcript_at(run->transcript_or_null, position)->data));
+    for (struct bytes rest =
+             bytes_of_text(stack_trace_shorten(run->texts, trace_detail(run, position)->data));
          rest.size > 0;) {
         lines = phrase(
             run, "%s%s\n", lines, transcript_long_line(run->texts, words_split(&rest, '\n')));

@@ -129,8 +129,7 @@ bool story_is_injected(const struct traced_run *run, const struct diagnosis *dia
 const char *story_exception_text(const struct traced_run *run, const struct diagnosis *diagnosis)
 {
     if (diagnosis->step == STEP_JOB_RESTART_LOOP) {
-        return phrase(
-            run, "%s\n", transcript_at(run->transcript_or_null, diagnosis->position)->text);
+        return phrase(run, "%s\n", trace_detail(run, diagnosis->position)->text);
     }
     return diagnosis->has_failure ? trace_attachment(run, diagnosis->failure, STORY_LINES) : "";
 }
@@ -139,7 +138,7 @@ const char *story_stack_text(const struct traced_run *run)
 {
     const uint32_t end = run->world->journal->count;
     /* A finished job has the holder of a lost record there. */
-    const bool has_holder = transcript_at(run->transcript_or_null, end)->text[0] != '\0';
+    const bool has_holder = trace_detail(run, end)->text[0] != '\0';
     return run->world->kind_counts[HOST_CALL] == 0 || has_holder
                ? ""
                : trace_attachment(run, end, STORY_LINES);
@@ -153,7 +152,7 @@ static const char *with_name(const struct traced_run *run, const char *names, co
 const char *story_names(const struct traced_run *run, const struct diagnosis *diagnosis)
 {
     const uint32_t count = run->world->journal->count;
-    const struct transcript_detail *holder = transcript_at(run->transcript_or_null, count);
+    const struct transcript_detail *holder = trace_detail(run, count);
     const char *names = preconditions_met(run, diagnosis->record);
     names = holder->text[0] == '\0' ? names
                                     : with_name(run, names, text_copy(run->texts, holder->data));
@@ -168,7 +167,7 @@ const char *story_names(const struct traced_run *run, const struct diagnosis *di
             const struct trace_call_parts call = trace_call_parts(run, at);
             names = with_name(run, with_name(run, names, call.method), call.status);
         } else if (entry->kind == HOST_CALL) {
-            names = with_name(run, names, transcript_at(run->transcript_or_null, at)->text);
+            names = with_name(run, names, trace_detail(run, at)->text);
         }
     }
     return names;

@@ -32,10 +32,10 @@ struct shown {
 
 struct maker {
     const struct traced_run *run;
-    const struct journal *journal;
     const struct swimlane_options *options;
     struct swimlane_columns columns;
-    uint32_t end;       /* lines */
+    uint32_t count;     /* of the journal */
+    uint32_t end;       /* of the story */
     struct chain chain; /* of the subject */
     bool *writes;       /* by request: it has an effect that is the subject's */
     bool *is_followed;  /* by request; never that of 0 */
@@ -89,28 +89,22 @@ static void follow_requests(struct maker *maker)
     const bool is_about_record = maker->options->culprit->subject_kind == SUBJECT_RECORD ||
                                  maker->options->culprit->subject_kind == SUBJECT_IDENTITY;
     maker->is_focused |= maker->options->chain_or_null != NULL && recorded.count > CHOICES_SHOWN;
-    maker->is_followed =
-        text_memory(maker->run->texts, (size_t)maker->request_count + 1, sizeof(bool));
-    maker->writes = text_memory(maker->run->texts, (size_t)maker->request_count + 1, sizeof(bool));
     const struct traced_run *run = maker->run;
-    maker->is_sender =
-        text_memory(maker->run->texts, (size_t)maker->journal->count + 1, sizeof(bool));
+    maker->is_followed = NEW_ARRAY(run, bool, maker->request_count);
+    maker->writes = NEW_ARRAY(run, bool, maker->request_count);
+    maker->is_sender = NEW_ARRAY(run, bool, maker->count);
     const bool is_of_worker = maker->options->chain_or_null != NULL &&
                               engine_descriptor_of_run(run->world)->fetches_input;
     uint32_t early = is_about_record || is_of_worker || maker->is_focused ? 0 : REQUESTS_SHOWN;
-    for (uint32_t i = 0; i < maker->journal->count; i++) {
+    for (uint32_t i = 0; i < maker->count; i++) {
         const struct journal_entry *entry = trace_entry(maker->run, i);
         const bool is_named = is_of_subject(maker, i) && entry->request != 0;
         const bool is_early = early > 0 && entry->kind == WIRE_ISSUED && !trace_is_read(run, i);
         early -= is_early ? 1 : 0;
         const uint32_t call = is_early ? chain_call_before(run, i) : NO_POSITION;
-        maker->is_sender[call == NO_POSITION ? maker->journal->count : call] = true;
-        if (is_named && entry->record != 0) {
-            maker->writes[entry->request] = true;
-        }
-        if (is_named || is_early) {
-            maker->is_followed[entry->request] = true;
-        }
+        maker->is_sender[call == NO_POSITION ? maker->count : call] = true;
+        maker->writes[entry->request] |= is_named && entry->record != 0;
+        maker->is_followed[entry->request] |= is_named || is_early;
     }
     for (uint32_t i = 0; i < recorded.count && !maker->is_focused; i++) {
         const struct tape_entry *choice = &recorded.entries[i];
@@ -172,11 +166,6 @@ static bool is_shown(const struct maker *maker, uint32_t position)
            !story_is_routine(entry->kind);
 }
 
-static const struct journal_entry *entry_of(const struct maker *maker, uint32_t at)
-{
-    return trace_entry(maker->run, maker->shown[at].position);
-}
-
 /* A checkpoint that begins and completes with nothing between is one row, and so are several of them
  * in a row. */
 static bool joins_checkpoints(struct maker *maker, const struct journal_entry *entry)
@@ -226,7 +215,8 @@ static void shorten(struct maker *maker)
 /* Where a line with a choice or the decision stands, the row must be its own. */
 static void select_rows(struct maker *maker)
 {
-    maker->shown = text_memory(maker->run->texts, (size_t)maker->end + 1, sizeof *maker->shown);
+    maker->shown = NEW_ARRAY(maker->run, struct shown, maker->end);
+    maker->shown_count = 0;
     for (uint32_t i = 0; i < maker->end; i++) {
         if (!is_shown(maker, i)) {
             continue;
@@ -245,14 +235,11 @@ static void add_actions(struct maker *maker)
     const struct transcript *transcript = maker->run->transcript_or_null;
     const uint32_t decisive = maker->options->decisive;
     const uint32_t last = maker->shown[maker->shown_count - 1].position;
-    const bool *is_chosen = actions_choose(maker->run,
-                                           (struct action_range){maker->shown[0].position,
-                                                                 decisive < last ? decisive : last,
-                                                                 last + 1,
-                                                                 maker->chain.record,
-                                                                 ACTIONS_SHOWN});
-    struct shown *all =
-        text_memory(maker->run->texts, maker->shown_count + ACTIONS_SHOWN, sizeof *all);
+    const uint32_t centre = decisive < last ? decisive : last;
+    const struct action_range range = {
+        maker->shown[0].position, centre, last + 1, maker->chain.record, ACTIONS_SHOWN};
+    const bool *is_chosen = actions_choose(maker->run, range);
+    struct shown *all = NEW_ARRAY(maker->run, struct shown, maker->shown_count + ACTIONS_SHOWN);
     uint32_t count = 0;
     for (uint32_t row = 0, i = 0; row < maker->shown_count; row++) {
         all[count++] = maker->shown[row];
@@ -314,7 +301,7 @@ static void gather_requests(struct maker *maker)
 {
     struct report_request *list = maker->requests;
     size_t count = 0;
-    for (uint32_t i = 0; i < maker->journal->count; i++) {
+    for (uint32_t i = 0; i < maker->count; i++) {
         const struct journal_entry *entry = trace_entry(maker->run, i);
         if (is_world(entry->kind) && entry->request != 0) {
             list[entry->request].is_lost = false;
@@ -412,7 +399,7 @@ static enum report_row_kind row_kind(uint8_t kind)
 static void make_row(struct maker *maker, uint32_t at)
 {
     const struct shown *shown = &maker->shown[at];
-    const struct journal_entry *entry = entry_of(maker, at);
+    const struct journal_entry *entry = trace_entry(maker->run, shown->position);
     struct report_row *row = &maker->rows[at];
     *row = (struct report_row){
         .time_ns = entry->time,
@@ -475,11 +462,10 @@ static void walk(struct maker *maker)
         for (; row < maker->shown_count && maker->shown[row].position == i; row++) {
             const struct action *action = maker->shown[row].action_or_null;
             CHECK(action != NULL);
-            maker->rows[row] = (struct report_row){
-                .time_ns = action->time,
-                .lane =
-                    swimlane_column(&maker->columns, line_for_column(maker, &maker->shown[row])),
-                .words = actions_sentence(maker->run, action)};
+            const uint32_t at = line_for_column(maker, &maker->shown[row]);
+            maker->rows[row] = (struct report_row){.time_ns = action->time,
+                                                   .lane = swimlane_column(&maker->columns, at),
+                                                   .words = actions_sentence(maker->run, action)};
         }
     }
 }
@@ -501,19 +487,18 @@ void swimlane_make(const struct traced_run *run,
     struct text_pool *texts = run->texts;
     struct maker maker = {
         .run = run,
-        .journal = run->world->journal,
+        .count = run->world->journal->count,
         .options = options,
         .timeline = timeline,
     };
     *timeline = (struct report_timeline){.title = options->title};
-    maker.end = options->last < maker.journal->count ? options->last + 1 : maker.journal->count;
+    maker.end = options->last < maker.count ? options->last + 1 : maker.count;
     find_chain(&maker);
     follow_requests(&maker);
     select_rows(&maker);
     /* Of a long story, the requests outside the chain are left out first. */
     if (maker.shown_count > ROWS_MAX && options->chain_or_null != NULL && !maker.is_focused) {
         maker.is_focused = true;
-        maker.shown_count = 0;
         follow_requests(&maker);
         select_rows(&maker);
     }

@@ -165,12 +165,10 @@ static struct blame blame_of(const struct death *death)
         return (struct blame){slow, TRIGGER_TIMEOUT, "after a request had timed out", true};
     }
     const char *type = stack_trace_read(run->texts, death->exception).type;
-    return (struct blame){NO_POSITION,
-                          triggers_are_valid(bytes_of_text(type))
-                              ? phrase(run, TRIGGER_EXCEPTION "%s", type)
-                              : TRIGGER_NONE,
-                          "of an exception that no failed request explains",
-                          false};
+    const bool has_type = triggers_are_valid(bytes_of_text(type));
+    const char *triggers = has_type ? phrase(run, TRIGGER_EXCEPTION "%s", type) : TRIGGER_NONE;
+    return (struct blame){
+        NO_POSITION, triggers, "of an exception that no failed request explains", false};
 }
 
 void explain_dead_task(struct analysis *analysis)
@@ -182,7 +180,7 @@ void explain_dead_task(struct analysis *analysis)
     struct death death = {
         .run = run,
         .at = at,
-        .exception = transcript_at(run->transcript_or_null, at)->data,
+        .exception = trace_detail(run, at)->data,
         .failure_or_null = failure_met(run->world, fault),
         .failed = trace_find(run, WIRE_ISSUED, fault->request, analysis->end),
     };

@@ -99,8 +99,7 @@ void explain_missing_committable(struct analysis *analysis)
 static const struct transcript_detail *holder_of(const struct traced_run *run)
 {
     const bool is_hosted = run->world->kind_counts[HOST_CALL] > 0;
-    return transcript_at(run->transcript_or_null,
-                         is_hosted ? run->world->journal->count : NO_POSITION);
+    return trace_detail(run, is_hosted ? run->world->journal->count : NO_POSITION);
 }
 
 /* A compactor's copy has failed and the job has restarted, so the staged record was still to be copied. */
@@ -135,11 +134,9 @@ bool engine_dropped_batch(const struct analysis *analysis)
     const record_id record = analysis->diagnosis.record;
     const bool is_dropped =
         row->pre_commit != 0 && row->batch_dropped != 0 && row->now.place < PLACE_VISIBLE;
-    return is_dropped && !HAS(analysis->run,
-                              row->now.handed,
-                              analysis->end,
-                              .kind = HOST_ACCEPTED,
-                              .record = record);
+    const uint32_t end = analysis->end;
+    return is_dropped &&
+           !HAS(analysis->run, row->now.handed, end, .kind = HOST_ACCEPTED, .record = record);
 }
 
 void explain_dropped_batch(struct analysis *analysis)

@@ -43,10 +43,8 @@ static bool is_same_failure(const struct traced_run *run, uint32_t a, uint32_t b
     if (first->code != SINK_REASON_EXCEPTION) {
         return first->lane == second->lane && first->code == second->code && first->a == second->a;
     }
-    const struct stack_trace one =
-        stack_trace_read(run->texts, transcript_at(run->transcript_or_null, a)->data);
-    const struct stack_trace other =
-        stack_trace_read(run->texts, transcript_at(run->transcript_or_null, b)->data);
+    const struct stack_trace one = stack_trace_read(run->texts, trace_detail(run, a)->data);
+    const struct stack_trace other = stack_trace_read(run->texts, trace_detail(run, b)->data);
     return strcmp(one.type, other.type) == 0 && strcmp(one.method, other.method) == 0 &&
            code_before(run, a) == code_before(run, b);
 }

@@ -294,7 +294,7 @@ void explain_job_restart_loop(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
     const uint32_t last = LAST(run, 0, analysis->end, .test = fails_by_itself);
-    const char *place = transcript_at(run->transcript_or_null, last)->text;
+    const char *place = trace_detail(run, last)->text;
     blame_stall(analysis, last);
     SAY(analysis, "stalled: it failed %u times without a new fault", analysis->job.failure_count);
     analysis_say(analysis, MESSAGE_STEP, last, phrase(run, ", last in %s", place));

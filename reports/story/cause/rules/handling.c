@@ -538,7 +538,7 @@ void explain_rewind(struct analysis *analysis)
 /* Whether a request is the first on a connection to a database. */
 static bool opens_session(const struct traced_run *run, uint32_t issued)
 {
-    const struct transcript_detail *request = transcript_at(run->transcript_or_null, issued);
+    const struct transcript_detail *request = trace_detail(run, issued);
     const struct transcript_detail *first = run->transcript_or_null->details;
     while (request->call != 0 && first->call != request->call) {
         first++;
@@ -641,11 +641,6 @@ void explain_unreadable_requests(struct analysis *analysis)
 {
     analysis_say_released(analysis,
                           "it was not stored; sinkproof cannot tell which requests carried it");
-}
-
-void explain_never_sent(struct analysis *analysis)
-{
-    analysis_show_failures(analysis);
 }
 
 /* Add what the process printed when the deciding step failed. The client commits by itself if the worker's calls are

@@ -176,11 +176,8 @@ static bool has_deleted_nothing(const struct analysis *analysis)
     /* Another effect of the request shows when it was applied. Without one, a row that came while the request was
      * under way may also have survived a wrong delete, unless such requests do delete rows. */
     const uint32_t response = analysis_response(analysis, issued);
-    const uint32_t applied = LAST(run,
-                                  issued,
-                                  response,
-                                  .request = entry_request(run, issued),
-                                  KINDS(WORLD_CREATED, WORLD_REPLACED, WORLD_REMOVED));
+    const uint32_t request = entry_request(run, issued);
+    const uint32_t applied = LAST(run, issued, response, ANY_CHANGE, .request = request);
     return is_found(applied) ? stored > applied
                              : stored > response || has_removed_rows(analysis, issued);
 }
@@ -391,12 +388,8 @@ static bool is_shadowed(const struct traced_run *run, uint32_t at)
 uint32_t key_find_shadowed(const struct analysis *analysis)
 {
     const uint32_t end = analysis->topic == TOPIC_FINAL_VALUE ? analysis->end : 0;
-    return LAST(analysis->run,
-                0,
-                end,
-                ANY_STORE,
-                .record = analysis->diagnosis.record,
-                .test = is_shadowed);
+    const record_id record = analysis->diagnosis.record;
+    return LAST(analysis->run, 0, end, ANY_STORE, .record = record, .test = is_shadowed);
 }
 
 void explain_older_timestamp(struct analysis *analysis)

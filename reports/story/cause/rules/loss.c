@@ -19,9 +19,8 @@ static void end_at_offset_commit(struct analysis *analysis)
 {
     const struct traced_run *run = analysis->run;
     const struct diagnosis *diagnosis = &analysis->diagnosis;
-    const struct sink_record *row = &record_at(run, diagnosis->record)->record;
     FOR_EACH (at, run, diagnosis->handed, analysis->end, .kind = HOST_OFFSET_COMMIT) {
-        if (trace_entry(run, at)->a == row->split && trace_entry(run, at)->b > row->position) {
+        if (release_moves_past(analysis, at)) {
             analysis->end = at + 1;
             analysis->tracking =
                 tracking_follow(run, &diagnosis->chain, analysis->finding->reader_class, at + 1);
@@ -308,12 +307,10 @@ static void say_staged(struct analysis *analysis)
         .covered = analysis->covered,
         .commit_or_null = last == analysis->location.write ? NULL : trace_message(run, last),
     };
-    uint8_t text[SENTENCE_SIZE];
-    struct byte_writer writer;
-    byte_writer_init(&writer, text, sizeof text);
+    struct byte_writer writer = transcript_writer(run, SENTENCE_SIZE);
     message_print_of(write->method->service)->loss(&loss, &writer);
     if (writer.size > 0) {
-        const char *words = text_copy(run->texts, byte_writer_view(&writer));
+        const char *words = (const char *)writer.data;
         SAY(analysis, "data loss: {record} %u %s", analysis->diagnosis.record, words);
     }
 }

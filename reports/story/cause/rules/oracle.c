@@ -54,7 +54,7 @@ static void tell_leak(struct analysis *analysis, uint32_t at)
 {
     const struct traced_run *run = analysis->run;
     const struct journal_entry *entry = trace_entry(run, at);
-    const char *names = transcript_at(run->transcript_or_null, at)->text;
+    const char *names = trace_detail(run, at)->text;
     if (entry->code == CONTRACT_CONNECTION_LEAK) {
         /* A connection has no name but that of the call that used it. */
         const uint32_t call =

@@ -11,17 +11,12 @@ uint32_t release_find_process_end(const struct analysis *analysis, uint32_t posi
     return FIRST(analysis->run, 0, until, .by = position, ANY_PROCESS_END);
 }
 
-/* Where auto.offset.reset made the consumer of a Connect task skip the record. */
-static uint32_t find_reset(const struct analysis *analysis)
+/* Whether a commit or a seek names an offset beyond the record. */
+bool release_moves_past(const struct analysis *analysis, uint32_t at)
 {
-    const struct traced_run *run = analysis->run;
-    const struct sink_record *row = &record_at(run, analysis->diagnosis.record)->record;
-    FOR_EACH (at, run, 0, analysis->end, EVENT(HOST_SEEK, GROUP_SEEK_TO_LATEST)) {
-        if (trace_entry(run, at)->a == row->split && trace_entry(run, at)->b > row->position) {
-            return at;
-        }
-    }
-    return 0;
+    const struct sink_record *row = &record_at(analysis->run, analysis->diagnosis.record)->record;
+    const struct journal_entry *entry = trace_entry(analysis->run, at);
+    return entry->a == row->split && entry->b > row->position;
 }
 
 static bool releases_unstored(const struct traced_run *run, uint32_t at)
@@ -63,7 +58,10 @@ void release_gather(struct analysis *analysis)
         return;
     }
     if (released >= analysis->end) {
-        release->skip = find_reset(analysis);
+        /* The consumer of a Connect task may have skipped it by auto.offset.reset. */
+        FOR_EACH_BACK (at, run, 0, analysis->end, EVENT(HOST_SEEK, GROUP_SEEK_TO_LATEST)) {
+            release->skip = release_moves_past(analysis, at) ? at : release->skip;
+        }
         return;
     }
     const struct tracking then =

@@ -101,6 +101,7 @@ bool readers_wait_for_checkpoint(const struct analysis *analysis);
 
 void release_gather(struct analysis *analysis);
 uint32_t release_find_process_end(const struct analysis *analysis, uint32_t position);
+bool release_moves_past(const struct analysis *analysis, uint32_t at);
 bool release_is(const struct analysis *analysis, enum feed_release kind);
 void release_tell(struct analysis *analysis);
 

@@ -51,8 +51,7 @@ static void gather_task(struct analysis *analysis)
     const nanos since = nanos_sub(trace_entry(run, end - 1)->time, RECENT);
     const uint32_t recent = search_time(run, since);
     /* The last call of a zombie, or of a task that has no partitions left, has no end in the journal. */
-    const struct bytes stacks =
-        transcript_at(run->transcript_or_null, run->world->journal->count)->data;
+    const struct bytes stacks = trace_detail(run, run->world->journal->count)->data;
     const bool may_hang = chain_open_call(run, end) < recent &&
                           stack_trace_read(run->texts, stacks).method[0] != '\0';
     const uint32_t thrown = LAST(
@@ -325,9 +324,9 @@ void explain_busy_task(struct analysis *analysis)
 static bool meets_half_close(const struct traced_run *run, uint32_t response)
 {
     const uint32_t request = entry_sent_at(run, response);
-    const uint64_t stream = transcript_at(run->transcript_or_null, request)->call;
+    const uint64_t stream = trace_detail(run, request)->call;
     for (uint32_t at = request; at < run->world->journal->count; at++) {
-        const struct transcript_detail *later = transcript_at(run->transcript_or_null, at);
+        const struct transcript_detail *later = trace_detail(run, at);
         if (later->half_closed_at != 0 && later->call == stream) {
             return later->half_closed_at <= trace_entry(run, response)->time;
         }
@@ -340,8 +339,7 @@ static bool meets_half_close(const struct traced_run *run, uint32_t response)
 static void match_retry_after_close(struct analysis *analysis, uint32_t call)
 {
     const struct traced_run *run = analysis->run;
-    const struct bytes stacks =
-        transcript_at(run->transcript_or_null, run->world->journal->count)->data;
+    const struct bytes stacks = trace_detail(run, run->world->journal->count)->data;
     const bool waits = words_find(stacks, BYTES_LITERAL("AbstractApiFuture.get"), 0) < stacks.size;
     const uint32_t end = waits ? analysis->end : 0;
     FOR_EACH (at, run, 0, end, .kind = WIRE_ANSWERED, .codes = TRANSIENT_CODES, .by = call) {

@@ -16,8 +16,7 @@ static bool opens_transaction(const struct traced_run *run, uint32_t at)
 static uint32_t
 find_open_transaction(const struct traced_run *run, uint32_t from, uint32_t until, uint32_t owner)
 {
-    uint32_t *ended =
-        text_memory(run->texts, (size_t)world_resource_count(run->world) + 1, sizeof *ended);
+    uint32_t *ended = NEW_ARRAY(run, uint32_t, world_resource_count(run->world));
     FOR_EACH (at, run, from, until, KINDS(WORLD_REMOVED, WORLD_EXPIRED)) {
         ended[trace_entry(run, at)->resource] = at;
     }
