@@ -1,7 +1,6 @@
 /* SARIF: a whole file of a small literal, and what is a result.
  * link: reports/sarif sim/os/escape reports/failure reports/records reports/report_testkit
  * link: reports/findings reports/certificate reports/timeline reports/dead_tasks reports/screen
- * link: reports/question
  */
 #include "reports/sarif.h"
 

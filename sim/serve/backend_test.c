@@ -51,8 +51,11 @@ static void feed(struct client *client, enum input_kind kind, struct bytes data)
         client->code = PENDING;
     }
     client->now += MS(1);
-    const struct input input = {
-        (uint8_t)kind, client->now, client->call, 0, data, &client->peer, false};
+    const struct input input = {.kind = (uint8_t)kind,
+                                .time = client->now,
+                                .call = client->call,
+                                .data = data,
+                                .peer_or_null = &client->peer};
     history_record(client->history, client->backend, &input);
 }
 

@@ -29,7 +29,8 @@ static struct transport_event event_of(uint64_t seed, struct peer *peer)
                     (draw >> 18 & 1) != 0,
                     (draw >> 19 & 1) != 0,
                     peer,
-                    seed}};
+                    seed,
+                    false}};
 }
 
 static void assert_same(const struct transport_event *kept, const struct transport_event *seen)

@@ -11,8 +11,9 @@ static void only_a_name_that_another_cluster_has_is_changed(void **state)
     (void)state;
     struct text_pool pool = {0};
     struct kafka_clusters clusters = {0};
-    const struct kafka_listener east = {9092, &clusters, false};
-    const struct kafka_listener west = {KAFKA_CLUSTER_PORT + 1, &clusters, false};
+    const struct kafka_listener east = {.address = 9092, .clusters_or_null = &clusters};
+    const struct kafka_listener west = {.address = KAFKA_CLUSTER_PORT + 1,
+                                        .clusters_or_null = &clusters};
     const struct bytes orders = BYTES_LITERAL("orders");
     const struct bytes sums = BYTES_LITERAL("sums");
     assert_bytes_equal(kafka_topic_in_model(&pool, east, orders), orders);
