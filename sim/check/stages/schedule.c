@@ -253,6 +253,18 @@ static enum status run_sources(struct schedule *schedule, struct check_evidence 
 
 /* --- the end ----------------------------------------------------------------------------------- */
 
+/* The host may fail in a run that does not count, such as the trial run or a window. A search that ends by
+ * itself makes no further run that would show this, and must not pass. */
+static void count_failure_of_host(struct stages *stages)
+{
+    struct hosted *hosted = stages->generator->session->hosted_or_null;
+    const char *failure = hosted == NULL ? "" : hosted_board(hosted)->failure;
+    if (failure[0] != '\0' && stages->summary->limited == 0 &&
+        stages->summary->finding_count == 0) {
+        summary_add_limit(stages->summary, 0, failure);
+    }
+}
+
 static enum status finish_seeds(const struct schedule *schedule, struct check_evidence *evidence)
 {
     struct check *check = schedule->check;
@@ -265,6 +277,9 @@ static enum status finish_seeds(const struct schedule *schedule, struct check_ev
         !summary_breaks(&sweep->summary, plan.stop_oracles) &&
         !pacing_has_enough(&schedule->pacing) && pacing_ms_left(&schedule->pacing) > 0;
     const enum status status = trial_finish(check, plan, runs_rest);
+    if (is_ranked || options->fuzzes) {
+        count_failure_of_host(&check->stages);
+    }
     evidence->has_seeds = runs_rest || sweep->seeds_taken > 0;
     evidence->seeds = plan.seeds;
     const bool has_fewer = sweep->seeds_taken < shard_seed_count(options->shard, plan.seeds);
