@@ -1,6 +1,5 @@
 /* The one report of all dead tasks.
- * link: reports/dead_tasks reports/screen reports/failure reports/records sim/os/escape
- * link: reports/findings reports/certificate reports/timeline
+ * link: product
  */
 #include "reports/dead_tasks.h"
 

@@ -1,6 +1,5 @@
 /* JUnit XML: whole files of small literals, and who counts as failed.
- * link: reports/junit sim/os/escape reports/failure reports/records reports/report_testkit
- * link: reports/findings reports/certificate reports/timeline reports/dead_tasks reports/screen
+ * link: product reports/report_testkit
  */
 #include "reports/junit.h"
 

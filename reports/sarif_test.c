@@ -1,6 +1,5 @@
 /* SARIF: a whole file of a small literal, and what is a result.
- * link: reports/sarif sim/os/escape reports/failure reports/records reports/report_testkit
- * link: reports/findings reports/certificate reports/timeline reports/dead_tasks reports/screen
+ * link: product reports/report_testkit
  */
 #include "reports/sarif.h"
 

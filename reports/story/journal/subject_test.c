@@ -1,5 +1,5 @@
 /* What replay --only picks out of a journal.
- * link: reports/story/journal/subject sim/os/seeds
+ * link: reports/story/journal/subject sim/os/seeds sim/os/words
  */
 #include "reports/story/journal/subject.h"
 
