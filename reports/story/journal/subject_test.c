@@ -1,5 +1,5 @@
 /* What replay --only picks out of a journal.
- * link: reports/story/journal/subject sim/os/seeds sim/os/words
+ * link: reports/story/journal/subject sim/os/seeds sim/os/words sim/os/text sim/os/escape
  */
 #include "reports/story/journal/subject.h"
 
