@@ -3,6 +3,7 @@ import os
 import re
 import socket
 import subprocess
+import sys
 from pathlib import Path
 from typing import Any
 
@@ -42,7 +43,7 @@ def sinkproof(*words: object, **variables: str) -> "subprocess.Popen[str]":
         stdout=subprocess.PIPE,
         stderr=subprocess.STDOUT,
         text=True,
-        env=os.environ | variables,
+        env=os.environ | {"SINKPROOF_PYTHON": sys.executable} | variables,  # It has debugpy.
     )
 
 
@@ -77,7 +78,11 @@ def test_an_ide_stops_at_the_finding(failure: Path) -> None:
     port = free_port()
     with sinkproof("debug", failure, "--debug-port", port) as run:
         assert run.stdout is not None
-        assert any("waiting on" in line for line in run.stdout)
+        said = ""
+        while "waiting on" not in said:
+            line = run.stdout.readline()
+            assert line, said
+            said += line
         debugger = Debugger(port)
         debugger.ask("initialize", adapterID="test")
         debugger.send("attach", justMyCode=True)
