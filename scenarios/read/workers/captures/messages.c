@@ -347,7 +347,8 @@ static void add_samples(struct reading *reading, struct buffer *rows)
     bool has_several_topics = false;
     bool are_marked = true;
     for (size_t i = 0; i < message_count(reading); i++) {
-        has_several_topics |= strcmp(message_at(reading, i)->topic, message_at(reading, 0)->topic);
+        has_several_topics |=
+            strcmp(message_at(reading, i)->topic, message_at(reading, 0)->topic) != 0;
         are_marked &= has(message_at(reading, i)->data, MARKER_PLACE);
     }
     mark_ids_beside_data(reading);
