@@ -204,7 +204,7 @@ struct bt_error bt_ping_and_warm(struct bt_call *call)
  * in a tight loop. No source gives the service's interval. This configuration never changes, so it is a year. */
 struct bt_error bt_get_client_configuration(struct bt_call *call)
 {
-    static const struct proto_duration year = {.seconds = 365 * 24 * 3600};
+    static const struct proto_duration year = {.seconds = INT64_C(365) * 24 * 3600};
     static const struct bigtable_polling_configuration polling = {&year, &year};
     static const struct bigtable_client_configuration configuration = {&polling};
     return bt_reply(call, &configuration);

@@ -5,6 +5,7 @@
 #include "scenarios/read/services/catalogue.h"
 
 #include "scenarios/read/services/wiring.h"
+#include "sim/os/words.h"
 #include "sinks/base/test.h"
 
 #include <string.h>
@@ -69,12 +70,14 @@ static void outcomes_are_licensed(void **state)
         assert_null(site->outcomes[0].clause);
         for (uint32_t k = 1; k < site->outcome_count; k++) {
             const struct choice_outcome *outcome = &site->outcomes[k];
-            /* Seeds draw every outcome but a failure on request and two choices of the checklist. */
-            assert_int_equal(outcome->weight == 0,
-                             strcmp(outcome->name, "table_unavailable") == 0 ||
-                                 strcmp(outcome->name, "slow_75s") == 0 ||
-                                 (strcmp(site->name, "host.threads") == 0 &&
-                                  strcmp(outcome->name, "delayed") == 0));
+            /* Seeds draw every outcome but the failures on request and those of the checklist. */
+            assert_int_equal(
+                outcome->weight == 0,
+                words_contain("table_unavailable no_majority_yet slow_75s former_primary "
+                              "already_deleted token_expires",
+                              bytes_of_text(outcome->name)) ||
+                    (strcmp(site->name, "host.threads") == 0 &&
+                     strcmp(outcome->name, "delayed") == 0));
             assert_true(outcome->kind < FAULT_KIND_COUNT);
             /* How much later is no cause of its own: the site's draw is made for a fault that
              * another site licensed. */
