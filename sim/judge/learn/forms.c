@@ -111,7 +111,7 @@ static bool parse_date(struct bytes text, int64_t *seconds)
     }
     int64_t days = 0;
     const bool is_date = times_parse_date(bytes_of_text(date), &days);
-    *seconds = days * SECONDS_PER_DAY;
+    *seconds = is_date ? days * SECONDS_PER_DAY : 0;
     return is_date;
 }
 
