@@ -2,7 +2,6 @@
  * link: product
  */
 #include "models/failures/catalogue.h"
-
 #include "models/wire/served.h"
 #include "sim/os/words.h"
 #include "sinks/base/test.h"
